@@ -3,8 +3,10 @@
 #include "reader_rows.h"
 
 #include "commands/counts/count_list.h"
+#include "commands/import/guards/unsellable.h"
 #include "commands/import/stock_list.h"
 #include "commands/reports/unit_costs.h"
+#include "reader_text.h"
 
 /* The console applies a file in one batch. */
 #define MAX_ROWS LIMIT_BATCH_COMMANDS
@@ -183,6 +185,34 @@ static void write_exported(struct json *json, const struct exported_level *expor
     json_object_end(json);
 }
 
+static void write_unsellable(struct json *json, const struct stock_row *row)
+{
+    json_key(json, "unsellable");
+    json_object_begin(json);
+    json_field_int(json, "units", row->unsellable);
+    json_field_int(json, "stop", row->unsellable_cause - UNSELLABLE_MARKS);
+    json_field_bool(json, "isMarks", row->unsellable_cause == UNSELLABLE_MARKS);
+    json_field_bool(json, "isCertain", row->unsellable_cause == UNSELLABLE_SUBTOTAL);
+    json_object_end(json);
+}
+
+/* Writes a stop for each cause. Only the console can tell which apply, because it reads the ledger.
+ */
+static void write_unsellable_stops(struct json *json, const struct import *import,
+                                   const struct stock_list *list)
+{
+    json_key(json, "unsellable");
+    json_array_begin(json);
+    for (int cause = UNSELLABLE_MARKS; cause < UNSELLABLE_CAUSES; cause++) {
+        struct remedies remedies = {0};
+        struct error text;
+        unsellable_describe(import, list, (enum unsellable_cause)cause, &text, &remedies);
+        reader_write_stop(json, text.text, &remedies);
+        remedies_free(&remedies);
+    }
+    json_array_end(json);
+}
+
 static void write_level(struct json *json, const struct stock_list *list, size_t number)
 {
     const struct stock_row *row = stock_list_row(list, number);
@@ -194,6 +224,9 @@ static void write_level(struct json *json, const struct stock_list *list, size_t
     if (!row->lacks_quantity) {
         write_quantities(json, row, list->is_feed);
         write_lots(json, &list->lots, row->lots);
+    }
+    if (row->unsellable_cause != UNSELLABLE_NONE) {
+        write_unsellable(json, row);
     }
     if (row->exported != 0) {
         write_exported(json, stock_list_exported(list, row));
@@ -239,6 +272,9 @@ static void read_levels(struct json *json, const struct import *import, struct t
         json_field_bool(json, "hasWarehouses", locations_are_stated(import->locations));
         write_net(json, &import->net);
         write_file_lots(json, &list.lots);
+        if (list.has_unsellable) {
+            write_unsellable_stops(json, import, &list);
+        }
         json_key(json, "levels");
         json_array_begin(json);
         for (size_t i = 0; i < stock_list_count(&list); i++) {

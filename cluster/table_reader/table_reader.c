@@ -10,21 +10,9 @@
 #include "commands/counts/count_list.h"
 #include "commands/import/stock_layouts.h"
 #include "commands/reports/unit_costs.h"
-#include "output/table.h"
 #include "reader_request.h"
 #include "reader_rows.h"
-
-/* Headings and messages can quote a file in another encoding, but JSON must be UTF-8. */
-static void put_text(struct json *json, struct bytes text)
-{
-    struct buffer escaped = {0};
-    if (!bytes_is_utf8(text)) {
-        append_printable(&escaped, text);
-        text = buffer_bytes(&escaped);
-    }
-    json_put_text(json, text);
-    buffer_free(&escaped);
-}
+#include "reader_text.h"
 
 /* ---- the header ---- */
 
@@ -81,7 +69,7 @@ static void write_columns(struct json *json, const struct table_layout *layout,
         json_field_text(json, "name", column->name);
         if (sources->headings[i].len > 0) {
             json_key(json, "heading");
-            put_text(json, buffer_bytes(&sources->headings[i]));
+            reader_put_text(json, buffer_bytes(&sources->headings[i]));
         }
         json_object_end(json);
     }
@@ -93,7 +81,7 @@ static void write_headings(struct json *json, const struct id_table *headings)
     json_key(json, "headings");
     json_array_begin(json);
     for (uint32_t i = 0; i < headings->count; i++) {
-        put_text(json, bytes_of_string(id_table_text(headings, i)));
+        reader_put_text(json, bytes_of_string(id_table_text(headings, i)));
     }
     json_array_end(json);
 }
@@ -107,28 +95,11 @@ static void write_notes(struct json *json, struct bytes lines)
     size_t start = 0;
     for (size_t i = 0; i < lines.len; i++) {
         if (lines.data[i] == '\n') {
-            put_text(json, bytes_of(lines.data + start, i - start));
+            reader_put_text(json, bytes_of(lines.data + start, i - start));
             start = i + 1;
         }
     }
     json_array_end(json);
-}
-
-/* Writes a remedy: an option that would fix an error. "needs" says what the user must still
- * choose. */
-static void write_remedy(struct json *json, const struct remedy *remedy)
-{
-    json_object_begin(json);
-    json_field_text(json, "option", remedy->option);
-    if (remedy->value != NULL) {
-        json_key(json, "value");
-        put_text(json, bytes_of_string(remedy->value));
-    }
-    if (remedy->blank != REMEDY_COMPLETE) {
-        json_field_text(json, "needs",
-                        remedy->blank == REMEDY_NEEDS_COLUMN ? "column" : "warehouse");
-    }
-    json_object_end(json);
 }
 
 /* Writes the errors, which the output format calls "stops". */
@@ -138,17 +109,7 @@ static void write_stops(struct json *json, const struct line_errors *errors)
     json_key(json, "stops");
     json_array_begin(json);
     for (size_t i = 0; i < errors->count && i < LINE_ERRORS_SHOWN; i++) {
-        const struct line_error *error = &errors->first[i];
-        json_object_begin(json);
-        json_key(json, "text");
-        put_text(json, bytes_of_string(error->text));
-        json_key(json, "remedies");
-        json_array_begin(json);
-        for (size_t k = 0; k < error->remedies.count; k++) {
-            write_remedy(json, &error->remedies.each[k]);
-        }
-        json_array_end(json);
-        json_object_end(json);
+        reader_write_stop(json, errors->first[i].text, &errors->first[i].remedies);
     }
     json_array_end(json);
 }

@@ -107,6 +107,7 @@ function mergeQuantities(merge) {
     lots: row.lots && mergedLots.filter((_, i) => keepsPresent || i < (row.lots?.length ?? 0)),
     statesMarks: row.statesMarks,
     isEdited: true,
+    unsellable: row.unsellable?.isMarks && !exported.hasEditedMarks ? undefined : row.unsellable,
     ...Object.fromEntries(editedMarks.map(({ part, value }) => [part, value])),
   };
 }

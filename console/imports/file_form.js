@@ -13,6 +13,7 @@ import { FIELD_LABELS, fieldLabel, sentenceOf, SETTINGS } from "./wording.js";
 /** @typedef {import('./upload.js').Reading} Reading */
 
 const SAMPLES = 3;
+const UNANSWERED = "Nothing was changed. Answer the question about the file first.";
 
 /** @param {Reading} reading */
 function rowsOf({ levels = [], items = [], counts, costs }) {
@@ -100,7 +101,7 @@ export class FileForm {
   async rows() {
     const reading = await this.read();
     if (reading.stops.some(({ remedies }) => remedies.length > 0)) {
-      throw new Slip("Nothing was changed. Answer the question about the file first.");
+      throw new Slip(UNANSWERED);
     }
     if (reading.stopCount > 0) {
       throw new Slip(`Nothing was changed. The file has ${counted(reading.stopCount, "problem")}.`);
@@ -109,6 +110,14 @@ export class FileForm {
       throw new Slip("This file has no rows.");
     }
     return reading;
+  }
+
+  /** Shows questions that arise from the ledger, and throws a Slip if there are any. @param {Reading} reading @param {import('./upload.js').Stop[]} stops */
+  ask(reading, stops) {
+    this.#showStops({ ...reading, stops, stopCount: stops.length });
+    if (stops.length > 0) {
+      throw new Slip(UNANSWERED);
+    }
   }
 
   /** One request at a time, because a node reads few files at once. @param {Promise<Reading> | undefined} previous @param {Options} options @param {string} key */
@@ -146,16 +155,21 @@ export class FileForm {
   }
 
   /** @param {Reading} reading */
-  #show(reading) {
-    const focused = this.node.contains(document.activeElement) ? document.activeElement : null;
-    const rows = counted(rowsOf(reading).length, "row was", "rows were");
-    fill(this.#status, reading.stopCount > 0 ? "The file cannot be used as it is." : `${rows} read.`);
+  #showStops(reading) {
     fill(
       this.#stops,
       stopsOf(reading, this.file.name, (chosen) =>
         this.#change(async () => (await chosen).forEach(({ option, value }) => this.#choices.answer(option, value))),
       ),
     );
+  }
+
+  /** @param {Reading} reading */
+  #show(reading) {
+    const focused = this.node.contains(document.activeElement) ? document.activeElement : null;
+    const rows = counted(rowsOf(reading).length, "row was", "rows were");
+    fill(this.#status, reading.stopCount > 0 ? "The file cannot be used as it is." : `${rows} read.`);
+    this.#showStops(reading);
     const columns = (reading.columns ?? []).filter(({ name, heading }) => name in FIELD_LABELS || heading);
     fill(this.#columns, reading.headings.length > 0 && columns.map((column) => this.#columnField(column, reading)));
     fill(

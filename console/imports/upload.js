@@ -47,6 +47,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {boolean} [hasLotPolicy]
  * @property {boolean} [statesMarks] damaged and inspection also apply to an existing stock level
  * @property {Exported} [exported]
+ * @property {{units: number, stop: number, isMarks: boolean, isCertain: boolean}} [unsellable] `stop` is an index into the reading's `unsellable`
  * @property {boolean} [isEdited] set by mergeEdits if the quantity is to be sent
  */
 
@@ -62,6 +63,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {Record<string, boolean>} [net] the fields of SetStock that say what a feed's quantities leave out
  * @property {boolean} [hasUnreadLots] the file has a lot column, but is not read by lot
  * @property {{line: number, sku: string, lot: string, isUnedited?: boolean}[]} [recalls] the lots that the file marks as recalled
+ * @property {Stop[]} [unsellable] the stops that depend on the ledger
  * @property {LevelRow[]} [levels]
  * @property {ItemRow[]} [items]
  * @property {CountRow[]} [counts]

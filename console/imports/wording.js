@@ -68,6 +68,13 @@ export const SETTINGS = [
   { option: "unquoted", label: "Read quotes as ordinary characters", isFlag: true },
   { option: "negative-as-zero", label: "Import negative quantities as 0", isFlag: true, stockOnly: true },
   { option: "round-down", label: "Round fractions down", isFlag: true, stockOnly: true },
+  {
+    option: "zero-unsellable",
+    label: "Import expired, blocked and out-of-stock rows as 0",
+    isFlag: true,
+    stockOnly: true,
+  },
+  { option: "force", label: "Import rows that look like subtotals of lots", isFlag: true, stockOnly: true },
   { option: "restore-skus", label: "Read SKUs as they were exported", isFlag: true, stockOnly: true },
   { option: "marks", label: "Read damaged and inspection units", isFlag: true, stockOnly: true },
 ];
@@ -107,13 +114,13 @@ const QUOTED = /(?<=^|[\s=(])(?:".*?"|\$?'(?:[^']|'\\'')*')(?=$|[\s,;:.)])/g;
 const masked = (text) => text.replace(QUOTED, (quoted) => "_".repeat(quoted.length));
 
 /** @param {string} text */
-function withoutAdvice(text) {
+export function withoutAdvice(text) {
   const outline = masked(text);
   if (outline.includes('"')) {
     return text; // a cell has quotes of its own, so its end is unknown
   }
   const [problem, ...advice] = outline.split("; ");
-  const kept = [text.slice(0, problem.replace(/ without --[a-z].*/, "").length)];
+  const kept = [text.slice(0, problem.replace(/( without|, because of) --[a-z].*/, "").length)];
   let start = problem.length + 2;
   for (const clause of advice) {
     if (!/(^|\s)--[a-z]|: holdfast /.test(clause)) {
@@ -131,6 +138,6 @@ function withoutAdvice(text) {
  */
 export function sentenceOf(message, fileName) {
   const text = message.startsWith(`${fileName}: `) ? message.slice(fileName.length + 2) : message;
-  const kept = withoutAdvice(text);
+  const kept = withoutAdvice(text).replace(/\\x[89a-f][\da-f]/g, "\ufffd"); // bytes in another encoding
   return `${kept.startsWith(fileName) ? kept : capitalized(kept)}.`;
 }

@@ -9,6 +9,8 @@ import { itemEntries, levelEntries } from "../imports/entries.js";
 import { mergeEdits } from "../imports/exported.js";
 import { loadLots, lotChanges, omittedLots, refuseNewRecalls, unitsIn, UNREAD_LOTS } from "../imports/file_lots.js";
 import { groupBy } from "../imports/groups.js";
+import { unsellableStop } from "../imports/unsellable.js";
+import { withoutAdvice } from "../imports/wording.js";
 import { hasItems } from "../items.js";
 import { mayStock } from "../scope.js";
 import { counted, number, timeText } from "../words.js";
@@ -48,15 +50,27 @@ function reasonToSkip(pair) {
   return row.retired && differs(pair) ? "the file marks the stock level as retired" : undefined;
 }
 
-/** Returns what is to be applied, and the rows that are skipped in whole or in part, by reason. @param {Pair[]} all */
-function sortOut(all) {
-  const merged = all.map(mergeEdits).map(({ pair, problems }) => ({ pair, problems, reason: reasonToSkip(pair) }));
+/**
+ * Returns what is to be applied, the rows that are skipped in whole or in part, by reason, and the questions to answer
+ * first. A feed asks none, and skips those rows.
+ * @param {import('../imports/upload.js').Reading} reading @param {Pair[]} all
+ */
+function sortOut(reading, all) {
+  const merged = all.map(mergeEdits).map(({ pair, problems }) => {
+    const reason = reasonToSkip(pair);
+    const stop = reason ? undefined : unsellableStop(reading, pair);
+    const refusal = stop && `the stock level ${withoutAdvice(stop.text)} (see More options)`;
+    return { pair, problems, stop, reason: reason ?? refusal };
+  });
   const listed = merged.flatMap(({ pair, problems, reason }) =>
     (reason ? [reason] : problems).map((problem) => ({ row: pair.row, problem })),
   );
   return {
     pairs: merged.filter(({ reason }) => !reason).map(({ pair }) => pair),
     skipped: groupBy(listed, ({ problem }) => problem),
+    stops: merged.flatMap(({ pair: { row }, stop }) =>
+      stop && !row.asOf ? [{ ...stop, text: `line ${row.line}: "${row.sku}" ${stop.text}` }] : [],
+    ),
   };
 }
 
@@ -181,7 +195,8 @@ async function planImport(form, data, onDone) {
   }
   const all = await pairsOf(reading, data);
   await loadLots(all);
-  const { pairs, skipped } = sortOut(all);
+  const { pairs, skipped, stops } = sortOut(reading, all);
+  form.ask(reading, stops);
   refuseUnstockedPolicies(pairs);
   await refuseNewRecalls(reading, pairs);
 

@@ -10,6 +10,7 @@ from test_files import NewNode, Uploading
 
 import harness  # isort: skip
 from edited_exports import Shop  # isort: skip
+from unsellable_files import FILES, ZERO  # isort: skip
 
 setUpModule = test_files.setUpModule  # noqa: N816
 LOTS = b"sku,lot,expires,on_hand\nMILK,L1,2020-01-31,10\nMILK,L2,2099-02-27,5\n"
@@ -141,6 +142,32 @@ class Edits(NewNode, Exporting):
                     self.assertEqual((run.returncode, "is not a stock list" in run.stderr), (2, True), run.stderr)
         self.start_import(content)
         self.user.sees("is not a stock list", ".file-form")
+
+
+class Unsellable(NewNode, Exporting):
+    def test_a_stock_list_asks(self):
+        self.open_console()
+        for number, file in enumerate(FILES):
+            with self.subTest(file.content):
+                self.holdfast("stock", "set", f"X{number}", 1)
+                self.start_import(file.content.replace("X,", f"X{number},").replace("OK,", f"OK{number},"))
+                self.user.press("Continue", "dialog")
+                self.user.sees(file.message, ".question")
+                self.answer(ZERO if "--map" in file.options else file.options)  # the console imports no recall
+                self.preview()
+                self.apply()
+                self.assertEqual(
+                    self.rows("stock", "get", f"X{number}", "-o", "json")[0]["stock"]["available"], file.available
+                )
+
+    def test_a_feed_skips_the_row(self):
+        self.holdfast("import", "-", stdin=b"sku,on_hand,damaged\nKNOWN,9,4\nX,1,0\n")
+        self.open_console()
+        self.start_import(FILES[0].content + "KNOWN,10,4\n")
+        self.enter_now("asOf")
+        self.preview("1 row is skipped", FILES[0].message)
+        self.apply()
+        self.assertEqual(self.levels("available"), {"KNOWN": 6, "OK": 7, "X": 1})
 
 
 if __name__ == "__main__":

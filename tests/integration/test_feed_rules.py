@@ -83,12 +83,6 @@ class NetFigures(FeedCase):
 
 
 class Times(FeedCase):
-    def test_a_date_without_a_time_warns(self) -> None:
-        notes = self.load(text_of({"A": 1}), "--as-of", "yesterday")
-        self.assertRegex(notes, r"read as the start of that day \(\d{4}-\d\d-\d\d 00:00")
-        self.assertIn("count twice", notes)
-        self.assertNotIn("warning", self.load(text_of({"A": 1}), "--as-of", "now"))
-
     def test_a_local_time_that_occurs_twice_is_refused(self) -> None:
         time, zone = "2025-10-26 02:30", ("--zone", "Europe/Berlin")
         self.assert_stops(text_of({"A": 1}), "twice", "--as-of", time, *zone)
@@ -104,7 +98,7 @@ class Marks(FeedCase):
         self.stock("set", "A", 10)
         feed = "sku,on_hand,damaged\nA,10,4\n"
         at = self.moment()
-        self.assertIn("read only with --marks", self.load(feed, "--as-of", at))
+        self.assertIn("use --marks", self.load(feed, "--as-of", at, status=REFUSED))
         self.assertEqual(self.levels("available"), {"A": 10})
         self.assertEqual(self.agreed(feed, "--as-of", self.moment(), "--marks"), {"changed": 1})
         self.assertEqual(self.levels("available"), {"A": 6})
@@ -224,7 +218,6 @@ class Complete(FeedCase):
         feed = text_of({"X-1": 1})
         self.assert_stops(feed, 'begins with "Y-"', "--as-of", "now", "--complete", "--force", "--sku-prefix", "Y-")
         self.assert_stops(feed, "--sku-prefix requires", "--as-of", "now", "--sku-prefix", "X-")
-        self.assert_stops(feed, "--force requires", "--as-of", "now", "--force")
         self.load(feed, "--complete", status=USAGE)
 
 

@@ -246,8 +246,8 @@ class Platforms(ImportCase):
             "warehouse 00 is read as warehouse 1; if it is a separate warehouse, give it a number with --location 00="
         )
         content = "sku,warehouse,on_hand\nF,00,5\nF,01,7\n"
-        self.assertIn(note, self.assert_stops(content, "is a duplicate"))
-        self.assertIn(note, self.load(content, "--sum-duplicates", "--dry-run"))
+        self.assertIn("--location 00=NUMBER", self.assert_stops(content, "is a duplicate"))
+        self.assert_stops(content, "would be merged", "--sum-duplicates")
         self.assertNotIn("is read as warehouse", self.assert_imports(content, {"F@3": 5, "F": 7}, "--location", "00=3"))
         self.assertIn(note, self.assert_imports("sku,warehouse,on_hand\nG,2,1\nG,00,4\n", {"G@2": 1, "G": 4}))
         self.assertIn(note, self.load("source_code,sku,status,quantity\n00,H,1,2\n2,H,1,3\n"))
@@ -274,7 +274,7 @@ class Platforms(ImportCase):
         )
         self.assert_stops(older, 'a second location, "South"')
         self.name_warehouses("north", "South")
-        self.assertIn("Unavailable units", self.assert_imports(older, {"MUG@2": 12, "POT@3": 7}))
+        self.assert_imports(older, {"MUG@2": 12, "POT@3": 7})
         self.assertEqual((self.levels("inspection")["MUG@2"], self.levels("available")["MUG@2"]), (4, 8))
         rows = "a,A,,,'0041,,,North,,0,0,0,5,5,8\nb,B,,,,,,North,,0,0,0,5,5,\nc,C,,,CUP,,,South,,0,0,0,-2,-2,\n"
         messages = self.assert_imports(self.SHOPIFY + self.STATES + rows, {"0041@2": 8, "CUP@3": 0})
@@ -292,10 +292,9 @@ class Platforms(ImportCase):
         messages = self.assert_stops(sources, '--location "north=NUMBER,south=NUMBER"')
         self.assertIn('the file has a second location, "south"', messages)
         self.assertIn("as warehouse; if quantity excludes reserved units", messages)
-        self.assertIn(
-            "line 3: units with status 0",
-            self.assert_imports(sources, {"MUG": 12, "MUG@2": 7}, "--location", "north=1,south=2"),
-        )
+        locations = ("--location", "north=1,south=2")
+        self.assert_stops(sources, "shows as out of stock", *locations)
+        self.assert_imports(sources, {"MUG": 12, "MUG@2": 7}, *locations, "--ignore", "status")
         products = "sku,store_view_code,attribute_set_code,product_type,qty,is_in_stock\nTEE,,Default,configurable,0.0000,1\nTEE-S,,Default,simple,5.0000,1\nTEE-S,de,Default,simple,,\n"
         self.assert_imports(products, {"TEE-S": 5})
 

@@ -67,7 +67,7 @@ class Reading(LotCase):
         self.assertTrue(self.holdfast("export", "transfers").stdout.endswith(",log_index,condition\n"))
 
     def test_dates_without_lots_cause_a_warning(self):
-        content = "sku,expires,on_hand\nA,2020-01-20,4\n"
+        content = "sku,expires,on_hand\nA,2099-01-20,4\n"
         self.assertRegex(self.load(content), "warning: the expiry dates .* are not enforced")
         self.assertNotIn("not enforced", self.load(content, "--ignore", "expires"))
 
@@ -139,11 +139,11 @@ class OtherSystems(LotCase):
             self.load(self.fixture(f"{name}.csv").replace(b"OLD", name.encode()))
             self.assertEqual(self.level(name)["blocked"], 5)
 
-    def test_an_unread_date_stops_only_a_file_by_lot(self):
+    def test_an_unread_future_date_stops_only_a_file_by_lot(self):
         for date in ("2026-01-31", "01/02/26", "20260131", "Jan 2026", "2026-01-31T00:00:00Z"):
             content = f"sku,batch,MHD,price,qty\nA,L1,{date},12.50,5\n"
             self.assert_stops(content, '--map expires="MHD"', "--by-lot")
-        self.load(content)
+        self.load(content.replace("2026", "2099"))
         self.load(content, "--by-lot", "--ignore", "MHD", "--overwrite")
         dated = HEADER + "A,L1,2026-01-31,5\n"
         self.assertEqual(self.agreed(dated, "--overwrite"), {"unchanged": 1})
@@ -262,7 +262,8 @@ class ShopFiles(LotCase):
         headings = ("data_validade", "Fecha de caducidad", "MHD", "Date de péremption", "Срок годности", "賞味期限")
         for heading in headings:
             content = f"sku,quantity,{heading}\nA,4,2020-01-20\n"
-            self.assertIn("--date-as-lot", self.load(content, "--dry-run"), heading)
+            self.assert_stops(content, "--date-as-lot")
+            self.assertIn("not enforced", self.load(content.replace("2020", "2099"), "--dry-run"), heading)
             self.assertNotIn("not enforced", self.load(content, "--dry-run", "--ignore", heading))
         self.assertNotIn("not enforced", self.load("sku,quantity,exported\nA,4,2020-01-20\n", "--dry-run"))
 

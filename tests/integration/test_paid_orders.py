@@ -338,7 +338,8 @@ class Messages(ImportCase):
     def test_skipped_rows_that_may_be_paid(self):
         statuses = ("paid", "shipped", "Confirmed", "cancelled", "已付款", "open")
         content = "order,sku,quantity,status\n" + "".join(f"o-{each},MUG,1,{each}\n" for each in statuses)
-        self.assertRegex(self.load(content), f"lines 2, 4, 6: warning: skipped 3 rows .*--confirm.*{re.escape(GUIDE)}")
+        self.assertRegex(self.assert_stops(content, "line 2: the order is paid"), f"--confirm.*{re.escape(GUIDE)}")
+        self.assertIn("lines 2, 4, 6: skipped", self.load(content, "--skip-paid"))
         self.assertEqual(self.levels("reserved"), {"MUG": 1})
 
     def test_closed_rows_get_no_warning(self):

@@ -50,7 +50,8 @@ class PreviousRelease(ImportCase):
         previous = released.holdfast()
         for file in FILES:
             with self.subTest(file):
-                self.assertEqual(self.outcome(harness.HOLDFAST, *file), self.outcome(previous, *file))
+                upgraded = (*file, "--skip-paid")  # the previous release always skipped paid orders
+                self.assertEqual(self.outcome(harness.HOLDFAST, *upgraded), self.outcome(previous, *file))
 
     def test_its_holds_are_confirmed(self):
         self.load(STOCK)

@@ -337,7 +337,8 @@ class MappedAsHolds(ExportCase):
         ]
         options = (*AS_HOLDS, "--map", "status=Financial Status,deleted_at=Cancelled at", "--skip-no-sku")
         for each in (rows, rows[::-1]):
-            self.assertIn("warning: skipped 1 row with a status such as paid", self.load(text_of(each), *options))
+            self.assert_stops(text_of(each), "the order is paid", *options)
+            self.assertIn("skipped, because of --skip-paid", self.load(text_of(each), *options, "--skip-paid"))
             self.assertEqual(self.levels("reserved"), {"A": 4, "B": 8})
 
     def test_the_status_of_a_line_applies_only_to_that_line(self):

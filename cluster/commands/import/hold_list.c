@@ -470,6 +470,15 @@ static bool read_rows(struct reader *reader, struct table_file *file,
     if (reader->statuses.is_shopify) {
         apply_order_statuses(reader);
     }
+    /* With --held, the units of a skipped order are not added, so they do not go on sale. */
+    if (list->paid.count > 0 && !import->skip_paid && import->held == NULL) {
+        import_add_error(
+            import, line_errors, list->paid.lines[0],
+            "the order is paid, so its units would stay on sale if it were skipped; if "
+            "on_hand includes the units of paid orders, use --confirm, and otherwise --skip-paid "
+            "(see " PAID_ORDERS_GUIDE ")");
+        return false;
+    }
     if (import->confirm) {
         list->skipped_orders = reader->statuses.ids.count - list->ids.count;
     }

@@ -37,6 +37,8 @@ struct import {
     bool sum_duplicates;   /* add up the rows of one stock level */
     bool negative_as_zero; /* import a negative quantity as 0 */
     bool round_down;       /* import the whole part of a quantity that has a fraction */
+    bool zero_unsellable;  /* import a row as 0 if the file shows that it is not for sale */
+    bool skip_paid;        /* skip the paid orders in a file of holds */
     bool restore_skus;     /* undo a spreadsheet's changes to the SKUs of an export */
     bool date_as_lot;      /* name a row's lot after its expiry date, if it has no other name */
     int64_t as_of_ms;      /* the time of feed rows that have none; 0 if not given */

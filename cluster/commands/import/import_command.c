@@ -67,6 +67,7 @@ static const char *stock_option(const struct import *import)
         {import->as_of_ms != 0, "--as-of"},
         {import->net.confirmed || import->net.unsellable, "--net-of"},
         {import->marks, "--marks"},
+        {import->zero_unsellable, "--zero-unsellable"},
         {import->restore_skus, "--restore-skus"},
         {import->by_lot, "--by-lot"},
         {import->locations->created.is_allowed, "--create-warehouses"},
@@ -104,17 +105,10 @@ static void import_file(const struct import *import, struct table_file *file)
 
 static struct table_input input = TABLE_INPUT_DEFAULTS;
 
-/* Checks that --force and --sku-prefix are used only with --zero-missing or --complete, the options
- * that set unlisted stock levels to 0. */
 static bool check_zeroing_options(struct cli *cli)
 {
-    const struct import *import = &input.import;
-    if (import_zeroing_option(import) != NULL || (!import->force && import->sku_prefix == NULL)) {
-        return true;
-    }
-    return cli_usage_error(cli, import->force
-                                    ? "--force requires --zero-missing or --complete"
-                                    : "--sku-prefix requires --zero-missing or --complete");
+    return import_zeroing_option(&input.import) != NULL || input.import.sku_prefix == NULL ||
+           cli_usage_error(cli, "--sku-prefix requires --zero-missing or --complete");
 }
 
 static void run_import(struct cli *cli)
@@ -142,7 +136,9 @@ const struct subcommand import_subcommand = {
         "The file is CSV, JSON lines or .xlsx (see Files in holdfast(1)). Its columns determine "
         "what is imported. The command first prints how it reads the file. It stops if the header "
         "is ambiguous, if a column that it does not read would change the result, or if a row "
-        "looks like a total. Each message names the option that lets the import continue.\n\n"
+        "looks like a total. It also stops if units that the file shows as damaged, expired or "
+        "blocked would go on sale; a feed refuses only those stock levels. Each message names the "
+        "option that lets the import continue.\n\n"
         "A file of stock levels needs the columns sku and on_hand. Optional columns are "
         "warehouse, low_stock_threshold, safety_stock and backorder_limit (see stock policy). "
         "Names and barcodes in the columns name and barcode are imported too. "
@@ -151,7 +147,7 @@ const struct subcommand import_subcommand = {
         "and an edit is listed instead if that value has changed since, so no sales are lost.\n\n"
         "With --as-of or an as_of column, the file is a feed from another system. Each stock level "
         "becomes the file's quantity plus the movements since that time, and --overwrite is not "
-        "needed. Rows are skipped if the level has a newer observation. A feed reads the columns "
+        "needed. Rows are skipped if the level has a newer observation. A feed applies the columns "
         "damaged and inspection only with --marks. If it lists every stock level of its "
         "warehouses, use --complete to set the others to 0. An import of stock levels "
         "ends with its id, which holdfast undo takes.\n\n"
@@ -175,8 +171,8 @@ const struct subcommand import_subcommand = {
         "column names of shop databases, and Chinese ones. Locations are matched to warehouses by "
         "name. If a "
         "stock list has only available quantities, use --held to add the units of open holds. "
-        "Holds that another system marks as cancelled or deleted are skipped, and so are paid ones "
-        "without --confirm. "
+        "Holds that another system marks as cancelled or deleted are skipped. Paid ones need "
+        "--confirm or --skip-paid. "
         "Confirmed orders in a Holdfast export are imported, and stay confirmed.\n\n"
         "A file of warehouses needs the columns warehouse (a number) and enabled. Optional "
         "columns are name, address, contact and kind. An existing warehouse is reported if it "
@@ -204,6 +200,9 @@ const struct subcommand import_subcommand = {
         FLAG_OPTION(
             "confirm", &input.import.confirm,
             "Import paid, unshipped orders as confirmed orders; with --held, add their units"),
+        FLAG_OPTION("skip-paid", &input.import.skip_paid,
+                    "Skip the paid orders in a file of holds, because on_hand excludes their units",
+                    .excludes = "confirm"),
         WAREHOUSE_OPTION("warehouse", &input.locations.only,
                          "Warehouse of all stock levels or holds in the file; a row that names "
                          "another is refused",
@@ -221,8 +220,6 @@ const struct subcommand import_subcommand = {
                     .requires = "as-of"),
         ID_OPTION("sku-prefix", &input.import.sku_prefix, "TEXT",
                   "Limit --complete and --zero-missing to SKUs with this prefix"),
-        FLAG_OPTION("force", &input.import.force,
-                    "Allow --complete and --zero-missing to empty a large share of the stock"),
         TEXT_OPTION(
             "held", &input.import.held, "FILE", PATH_MAX,
             "File of open holds whose units are added, if the stock list has only available "

@@ -139,13 +139,8 @@ static void report_expiry(const struct holds_import *run)
 /* Warns about skipped rows that may be paid but not shipped. */
 static void warn_about_skipped(const struct holds_import *run)
 {
-    const struct noted_rows *paid = &run->list.paid;
     char count[READABLE_BYTES];
-    struct error text;
-    error_set(
-        &text, "warning: skipped %s %s with a status such as paid or confirmed; " UNSHIPPED_ADVICE,
-        readable_number((int64_t)paid->count, count), readable_plural(paid->count, "row", "rows"));
-    noted_rows_report(paid, run->import, text.text);
+    noted_rows_report(&run->list.paid, run->import, "skipped, because of --skip-paid");
     /* In an export, and with --confirm, a paid order is confirmed and never skipped. */
     if (run->expired.orders > 0 && run->list.exported == NULL && !run->import->confirm) {
         cli_note(run->import->cli, "%s: warning: skipped %s expired %s; " UNSHIPPED_ADVICE,

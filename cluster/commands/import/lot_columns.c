@@ -20,34 +20,33 @@
 
 /* ---- the header ---- */
 
-/* Patterns for the usual words for expiry. They only cause a warning: as aliases, they would change
- * how existing files are read. Only ASCII letters are folded to lower case. */
-static const char *const expiry_words[] = {"*expir*",       "exp",          "expdt",
-                                           "*bestbefore*",  "*useby*",      "bbd",
-                                           "*validade*",    "*vencimento*", "*vencimiento*",
-                                           "*caducidad*",   "*peremption*", "*péremption*",
-                                           "*pÉremption*",  "dlc",          "dluo",
-                                           "ddm",           "*scadenza*",   "mhd",
-                                           "*haltbar*",     "*verfall*",    "*ablaufdat*",
-                                           "tht",           "*houdbaar*",   "*vervaldat*",
-                                           "*ważno*",       "*wazno*",      "skt",
-                                           "*sonkullanma*", "*kadaluarsa*", "*kedaluwarsa*",
-                                           "hsd",           "*hạnsửdụng*",  "*годн*",
-                                           "*Годн*",        "*ГОДН*",       "*有效期*",
-                                           "*效期*",        "*到期*",       "*过期*",
-                                           "*過期*",        "*失效*",       "*保质期*",
-                                           "*賞味期限*",    "*消費期限*",   "*使用期限*",
-                                           "*有効期限*",    "*유통기한*",   "*소비기한*",
-                                           "*유효기*",      "*หมดอายุ*",     "*الصلاحية*",
-                                           "*الانتهاء*",    "*समाप्ति*",     NULL};
+/* Patterns for the usual words for expiry. They only cause a warning or a stop: as aliases, they
+ * would change how existing files are read. Only ASCII letters are folded to lower case. */
+static const char *const expiry_words[] = {
+    "*expir*",       "exp",          "expdate",      "expdt",         "*bestbefore*",
+    "*useby*",       "bbd",          "*validade*",   "*vencimento*",  "*vencimiento*",
+    "*caducidad*",   "*peremption*", "*péremption*", "*pÉremption*",  "dlc",
+    "dluo",          "ddm",          "*scadenza*",   "mhd",           "*haltbar*",
+    "*verfall*",     "*ablaufdat*",  "tht",          "*houdbaar*",    "*vervaldat*",
+    "*ważno*",       "*wazno*",      "skt",          "*sonkullanma*", "*kadaluarsa*",
+    "*kedaluwarsa*", "hsd",          "*hạnsửdụng*",  "*годн*",        "*Годн*",
+    "*ГОДН*",        "*有效期*",     "*效期*",       "*到期*",        "*过期*",
+    "*過期*",        "*失效*",       "*保质期*",     "*賞味期限*",    "*消費期限*",
+    "*使用期限*",    "*有効期限*",   "*유통기한*",   "*소비기한*",    "*유효기*",
+    "*หมดอายุ*",      "*الصلاحية*",   "*الانتهاء*",   "*समाप्ति*",      NULL};
+
+bool lot_columns_is_expiry_heading(struct bytes heading)
+{
+    /* The console's export has a quantity of that name. */
+    return column_matches(heading, expiry_words) && !column_is_named(heading, "blocked or expired");
+}
 
 /* Returns true if a column that is neither read nor ignored has such a heading. */
 static bool has_expiry_heading(const struct import *import, const struct table_file *file)
 {
     struct column_names names = table_file_names(file);
     for (size_t i = 0; i < names.count; i++) {
-        if (!table_file_is_read(file, i) && column_matches(names.each[i], expiry_words) &&
-            !column_is_named(names.each[i], "blocked or expired") && /* the console's quantity */
+        if (!table_file_is_read(file, i) && lot_columns_is_expiry_heading(names.each[i]) &&
             !column_is_ignored(&import->form->choices, names.each[i])) {
             return true;
         }
@@ -74,6 +73,7 @@ static bool is_by_lot_requested(const struct import *import, const struct table_
         table_file_is_export(file) && has_canonical_name(file, first + LOT_COLUMN_RECALLED);
     return import->by_lot || import->date_as_lot || is_export_by_lot ||
            column_is_mapped(&import->form->choices, "lot", &heading) ||
+           column_is_mapped(&import->form->choices, "recalled", &heading) ||
            column_is_mapped(&import->form->choices, "expires", &heading);
 }
 
@@ -238,6 +238,31 @@ static void normalize_date(struct bytes cell, char text[CELL_BYTES])
         const char *digits = (const char *)cell.data;
         snprintf(text, CELL_BYTES, "%.4s-%.2s-%.2s", digits, digits + 4, digits + 6);
     }
+}
+
+/* Returns false for a cell that is no date, or is a placeholder such as 1970-01-01. */
+static bool has_passed(struct bytes cell, int64_t now_ms)
+{
+    char text[CELL_BYTES];
+    struct expiry_date date = {0};
+    struct error ignored;
+    normalize_date(cell, text);
+    return (expiry_date_parse(bytes_of_string(text), &date, &ignored) ||
+            (strchr(text, ':') != NULL && cell_time(cell, &date.ends_at_ms, &ignored))) &&
+           date.ends_at_ms > 48 * HOUR_MS && date.ends_at_ms <= now_ms;
+}
+
+bool lot_columns_has_passed(struct bytes cell, int64_t now_ms)
+{
+    bool is_past = has_passed(cell, now_ms);
+    if (!is_past && cell_time_date_order() == DATE_ORDER_UNKNOWN) {
+        cell_time_set_date_order(DATE_ORDER_DAY_FIRST);
+        is_past = has_passed(cell, now_ms);
+        cell_time_set_date_order(DATE_ORDER_MONTH_FIRST);
+        is_past = is_past && (has_passed(cell, now_ms) || memchr(cell.data, '.', cell.len) != NULL);
+        cell_time_set_date_order(DATE_ORDER_UNKNOWN);
+    }
+    return is_past;
 }
 
 static bool read_date(const struct table_file *file, size_t column, struct expiry_date *date,

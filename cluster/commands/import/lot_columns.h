@@ -89,6 +89,12 @@ const char *lot_columns_advice(const struct import *import);
 /* Prints that the file is read by lot, or warns that its lots are not read. */
 void lot_columns_report(const struct lot_columns *columns, const struct import *import);
 
+/* Returns true if the heading has a usual word for expiry. */
+bool lot_columns_is_expiry_heading(struct bytes heading);
+/* Returns true if the cell is a date that has passed. An ambiguous one must have passed in both
+ * orders of day and month, except that the day comes first in 15.03.20. */
+bool lot_columns_has_passed(struct bytes cell, int64_t now_ms);
+
 /* Reads a lot id from any column. An empty cell gives an empty id. */
 bool lot_id_read(const struct table_file *file, size_t column, struct bytes *lot,
                  struct error *error);

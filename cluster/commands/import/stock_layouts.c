@@ -3,8 +3,8 @@
  * listed in docs/reference/file-formats.md.
  *
  * A layout describes the columns of one kind of file. Its `marks` are the column names that
- * identify the program that wrote the file. They are unrelated to the option --marks and to
- * `unless_marks`, which concern units that are marked as unsellable.
+ * identify the program that wrote the file. They are unrelated to the option --marks, which
+ * concerns units that are marked as unsellable.
  */
 #include "stock_layouts.h"
 
@@ -139,31 +139,18 @@ static bool has_committed(const struct table_file *file)
     return has_units(file, STOCK_EXTRA);
 }
 
-static bool has_unavailable(const struct table_file *file)
-{
-    return has_units(file, STOCK_OTHER_EXTRA);
-}
-
 #define SHOPIFY_STATES(...)                                                                        \
-    {                                                                                              \
-        .table = {.name = "a Shopify inventory export",                                            \
-                  .marks = COLUMN_NAMES(__VA_ARGS__),                                              \
-                  .columns = COLUMNS(SKU, REQUIRED("on_hand", "on hand (current)"),                \
-                                     OPTIONAL("warehouse", "location"), NONE, NONE,                \
-                                     OPTIONAL("new_quantity", "on hand (new)"),                    \
-                                     OPTIONAL("committed", "committed (not editable)"),            \
-                                     OPTIONAL("unavailable", "unavailable (not editable)"))},      \
-        .has_unavailable = true, .warnings = {                                                     \
-            {.applies = has_committed,                                                             \
-             .text = "on_hand includes Committed units, which are for sale until you "             \
-                     "import the order export with --confirm (see " PAID_ORDERS_GUIDE ")"},        \
-            {.applies = has_unavailable,                                                           \
-             .text =                                                                               \
-                 "Unavailable units are marked for inspection only in new stock levels, and by a " \
-                 "feed only with --marks; otherwise use holdfast stock mark",                      \
-             .unless_marks = true},                                                                \
-        }                                                                                          \
-    }
+    {.table = {.name = "a Shopify inventory export",                                               \
+               .marks = COLUMN_NAMES(__VA_ARGS__),                                                 \
+               .columns = COLUMNS(SKU, REQUIRED("on_hand", "on hand (current)"),                   \
+                                  OPTIONAL("warehouse", "location"), NONE, NONE,                   \
+                                  OPTIONAL("new_quantity", "on hand (new)"),                       \
+                                  OPTIONAL("committed", "committed (not editable)"),               \
+                                  OPTIONAL("unavailable", "unavailable (not editable)"))},         \
+     .has_unavailable = true,                                                                      \
+     .warning = {.applies = has_committed,                                                         \
+                 .text = "on_hand includes Committed units, which are for sale until you "         \
+                         "import the order export with --confirm (see " PAID_ORDERS_GUIDE ")"}}
 static const struct stock_layout shopify_states = SHOPIFY_STATES("on hand (current)");
 static const struct stock_layout shopify_older_states = SHOPIFY_STATES("handle", "location");
 
@@ -215,11 +202,9 @@ static const struct stock_layout shopify_older_products = SHOPIFY_PRODUCTS("vari
 
 /* ---- Magento ---- */
 
-/* Returns true if the row has units although it is out of stock (status 0 in STOCK_EXTRA). */
-static bool has_out_of_stock_units(const struct table_file *file)
+static bool has_status_zero(const struct table_file *file)
 {
-    return bytes_equal(table_file_text(file, STOCK_EXTRA), BYTES_LITERAL("0")) &&
-           has_units(file, STOCK_QUANTITY);
+    return bytes_equal(table_file_text(file, STOCK_EXTRA), BYTES_LITERAL("0"));
 }
 
 static const struct stock_layout magento_sources = {
@@ -228,8 +213,7 @@ static const struct stock_layout magento_sources = {
               .columns = COLUMNS(SKU, REQUIRED("on_hand", "quantity"),
                                  OPTIONAL("warehouse", "warehouse_id", "source_code"), NONE, NONE,
                                  NONE, PLAIN("status"), NONE)},
-    .warnings = {{.applies = has_out_of_stock_units,
-                  .text = "units with status 0 (out of stock) will be for sale"}}};
+    .is_out_of_stock = has_status_zero};
 
 /* Returns true if the row has no stock of its own. Such a row either repeats a product for one
  * store view, or describes a parent product. STOCK_EXTRA is store_view_code, and STOCK_OTHER_EXTRA

@@ -55,13 +55,12 @@ struct stock_layout {
     /* For layouts with a column per location. If the column at column->position is a location,
      * fills in the rest of `column` and returns true. */
     bool (*is_location)(struct column_names names, struct location_column *column);
-    /* Warnings about units that the platform would not sell, but that the ledger may sell. */
-    struct stock_warning {
+    /* Returns true if STOCK_EXTRA says that the platform does not sell the row's units. */
+    bool (*is_out_of_stock)(const struct table_file *file);
+    struct {
         bool (*applies)(const struct table_file *file);
         const char *text;
-        /* If true, omit the warning with --marks, which imports damaged and inspection units. */
-        bool unless_marks;
-    } warnings[2];
+    } warning;
 };
 
 /* Files with policies but no quantities. Importing them requires import->edits_catalog to be

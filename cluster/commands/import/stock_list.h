@@ -52,6 +52,8 @@ struct stock_list {
     struct id_table skipped; /* with --complete: the stock levels of skipped rows */
     /* The line of the first row whose SKU is unreadable, or 0. */
     uint64_t unidentified_line;
+    bool has_unsellable;
+    char unsellable_headings[UNSELLABLE_CAUSES][COLUMN_KEY_BYTES]; /* the first column of each */
     struct lot_rows lots;
     struct buffer exported; /* struct exported_level */
     struct item_list items; /* the names and barcodes in the file; empty for a feed */

@@ -5,6 +5,17 @@
 
 #include "commands/import/rules/import_policy.h"
 
+/* Why a row's units must not be sold (guards/unsellable.h). Of several, the last one is named. */
+enum __attribute__((packed)) unsellable_cause {
+    UNSELLABLE_NONE,
+    UNSELLABLE_MARKS,
+    UNSELLABLE_OUT_OF_STOCK,
+    UNSELLABLE_EXPIRED,
+    UNSELLABLE_BLOCKED,
+    UNSELLABLE_SUBTOTAL,
+    UNSELLABLE_CAUSES
+};
+
 /* Rows may be stored in a file, so they must not own memory. */
 struct stock_row {
     /* The line in the file. 0 if the import added this row for a stock level that the file
@@ -29,7 +40,9 @@ struct stock_row {
      * on_hand + clamped_units is the sum of its clamped rows. */
     int64_t clamped_units;
     int64_t capped_inspection;
-    uint32_t exported; /* for stock_list_exported; 0 if the row is not from an export */
+    int64_t unsellable; /* the units that the file shows as not for sale */
+    uint32_t exported;  /* for stock_list_exported; 0 if the row is not from an export */
+    enum unsellable_cause unsellable_cause;
     bool retired;
     /* True if the row's quantity is skipped, and only its other values are imported. on_hand is
      * then meaningless. This happens only if import->edits_catalog is set, or by edits_merge. */

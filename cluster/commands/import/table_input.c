@@ -4,6 +4,7 @@
 #include "cli/command_time.h"
 #include "cli/moment.h"
 #include "files/cell_time.h"
+#include "output/readable.h"
 #include "shopify_orders.h"
 
 /* Parses --as-of. Its meaning depends on --zone and --dates, so apply those options first. */
@@ -22,10 +23,13 @@ static bool take_as_of(struct import *import, const char *as_of)
     int64_t start_ms;
     int64_t end_ms;
     if (good && moment_parse_day(as_of, now_ms, &start_ms, &end_ms)) {
-        moment_report_date(cli, "--as-of", as_of, import->as_of_ms);
-        cli_note(cli,
-                 "warning: that day's sales and deliveries count twice if the file includes them; "
-                 "give --as-of the time of the export");
+        char time[READABLE_BYTES];
+        readable_time(start_ms, time);
+        return cli_fail(cli, EXIT_CODE_USAGE,
+                        "--as-of \"%s\" has no time of day, so that day's sales and deliveries "
+                        "could count twice; give the time of the export, or use --as-of \"%.10s "
+                        "00:00\" for the start of the day",
+                        as_of, time);
     }
     return good || cli_fail(cli, EXIT_CODE_USAGE, "--as-of \"%s\" %s", as_of, error.text);
 }

@@ -87,6 +87,11 @@ struct table_input {
         FLAG_OPTION("by-lot", &(input).import.by_lot,                                              \
                     "Read the file's lots (default: if it has the columns lot and expires)"),      \
         DATE_AS_LOT_OPTION(input),                                                                 \
+        FLAG_OPTION("zero-unsellable", &(input).import.zero_unsellable,                            \
+                    "Import rows as 0 that the file shows as expired, blocked or out of stock"),   \
+        FLAG_OPTION("force", &(input).import.force,                                                \
+                    "Accept a row that looks like a subtotal of lots, and let --complete and "     \
+                    "--zero-missing empty a large share of the stock"),                            \
         FLAG_OPTION("restore-skus", &(input).import.restore_skus,                                  \
                     "Read an export's SKUs as exported if a spreadsheet has changed them"),        \
         FLAG_OPTION("round-down", &(input).import.round_down,                                      \

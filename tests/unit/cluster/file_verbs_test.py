@@ -395,7 +395,7 @@ class ShopTables(unittest.TestCase):
         told, stocks, words = self.run_import(stock + f"3\t423\t9\t7\t0\tNULL\t{self.PAST}.475\n")
         self.assertEqual((told, stocks), ({"lines": 2, "created": 2, "left_out": 1}, {"421": (10, 0), "422": (9, 0)}))
         self.assertIn("goods as sku, stocks as on_hand, alert_threshold as low_stock_threshold; if stocks excludes reserved", words)
-        told, stocks, words = self.run_import(self.LOCKS, STAND_IN_STOCKS="9")
+        told, stocks, words = self.run_import(self.LOCKS, "--skip-paid", STAND_IN_STOCKS="9")
         self.assertEqual((told, stocks["sku-000008"], stocks["sku-000005"]), ({"lines": 2, "orders": 1, "held": 1, "left_out": 4}, (8, 2), (5, 1)))
         self.assertIn("is read as open holds, with order_sn as order, lock_time as since; times without a zone are read as +00:00", words)
 
@@ -420,7 +420,7 @@ class ShopTables(unittest.TestCase):
         told, stocks, words = self.run_import(
             "id,product_id,order_id,quantity,status,expires_at,created_at\n"
             f"1,sku-000008,o1,2,active,{self.SOON}+00,{self.PAST}.123456+00\n2,sku-000008,o2,1,confirmed,{self.SOON}+00,{self.PAST}+00\n"
-            f"3,sku-000008,o3,1,cancelled,{self.SOON}+00,{self.PAST}+00\n4,sku-000008,o4,1,active,{self.PAST}+00,{self.PAST}+00\n", STAND_IN_STOCKS="9")
+            f"3,sku-000008,o3,1,cancelled,{self.SOON}+00,{self.PAST}+00\n4,sku-000008,o4,1,active,{self.PAST}+00,{self.PAST}+00\n", "--skip-paid", STAND_IN_STOCKS="9")
         self.assertEqual((told, stocks["sku-000008"]), ({"lines": 2, "orders": 2, "held": 1, "ended": 1, "left_out": 2}, (8, 2)))
         self.assertIn("order o4 skipped: its hold expired at", words)
 

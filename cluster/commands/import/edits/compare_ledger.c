@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "commands/import/guards/unsellable.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
 #include "edits.h"
@@ -11,6 +12,7 @@ struct comparison {
     const struct import *import;
     struct stock_list *list;
     struct line_errors *refused;
+    struct line_errors stops;
     size_t probed[LIMIT_QUERY_ITEMS]; /* the rows that find_seeded_levels asks about */
     bool has_merged_rows;
     struct noted_rows foreign; /* unedited quantities that differ from another ledger's */
@@ -82,7 +84,7 @@ static void keep_recalls(const struct lot_rows *lots, uint32_t group)
 /* ---- all rows ---- */
 
 /* `stock` is NULL if the stock level does not exist. */
-static bool compare_row(struct comparison *run, size_t number, const hf_v1_stock *stock)
+static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *stock)
 {
     const struct noted_level level = {run->import, run->list, number, run->refused};
     const struct stock_row *row = stock_list_row(run->list, number);
@@ -102,13 +104,54 @@ static bool compare_row(struct comparison *run, size_t number, const hf_v1_stock
     return edits_merge(level, stock);
 }
 
+static void check_unsellable(struct comparison *run, size_t number, const hf_v1_stock *stock)
+{
+    struct stock_row *row = stock_list_row(run->list, number);
+    struct error text;
+    if (row->lacks_quantity || row->is_refused ||
+        !unsellable_would_sell(run->import, run->list, row, row->is_created ? NULL : stock)) {
+        return;
+    }
+    row->is_refused = true;
+    unsellable_describe(run->import, run->list, row->unsellable_cause, &text, NULL);
+    stock_list_add_error(run->list, run->import, run->list->is_feed ? run->refused : &run->stops,
+                         number, "%s", text.text);
+}
+
 static bool compare_batch(void *user, size_t first, const hf_stock_list *levels)
 {
     bool good = find_seeded_levels(user, first, levels);
     for (size_t i = 0; good && i < levels->count; i++) {
         bool exists = levels->items[i].verdict == HF_OK;
-        good = compare_row(user, first + i, exists ? hf_stock_message_at(levels, i) : NULL);
+        const hf_v1_stock *stock = exists ? hf_stock_message_at(levels, i) : NULL;
+        good = merge_row(user, first + i, stock);
+        check_unsellable(user, first + i, stock);
     }
+    return good;
+}
+
+/* Reads only the batches that have a row to compare. */
+static bool compare_rows(struct comparison *run)
+{
+    size_t count = stock_list_count(run->list);
+    bool *wanted = memory_alloc(count + 1);
+    bool is_any_wanted = false;
+    bool may_overwrite = run->list->is_feed || run->import->overwrite;
+    for (size_t i = 0; i < count; i++) {
+        const struct stock_row *row = stock_list_row(run->list, i);
+        wanted[i] = row->exported != 0 ||
+                    row->unsellable_cause > (may_overwrite ? UNSELLABLE_NONE : UNSELLABLE_MARKS);
+        is_any_wanted = is_any_wanted || wanted[i];
+    }
+    bool good = !is_any_wanted ||
+                (cli_connect(run->import->cli) &&
+                 stock_list_look_up(run->list, run->import->cli, wanted, compare_batch, run));
+    free(wanted);
+    if (good && run->stops.count > 0) {
+        import_refuse_file(run->import, &run->stops);
+        good = false;
+    }
+    line_errors_free(&run->stops);
     return good;
 }
 
@@ -116,9 +159,7 @@ bool compare_ledger(const struct import *import, struct stock_list *list,
                     struct line_errors *refused)
 {
     struct comparison run = {.import = import, .list = list, .refused = refused};
-    if (list->exported.len > 0 &&
-        !(cli_connect(import->cli) &&
-          stock_list_look_up(list, import->cli, NULL, compare_batch, &run))) {
+    if ((list->exported.len > 0 || list->has_unsellable) && !compare_rows(&run)) {
         return false;
     }
     for (uint32_t i = 0; !run.has_merged_rows && i < lot_rows_count(&list->lots); i++) {

@@ -195,6 +195,9 @@ static void drop_unedited_marks(const struct merge *merge)
     if (exported->has_edited_marks && !merge->level.import->marks) {
         LIST_EDIT(merge, "has edited damaged or inspection units; to apply them, use --marks");
     }
+    if (!exported->has_edited_marks && row->unsellable_cause == UNSELLABLE_MARKS) {
+        row->unsellable_cause = UNSELLABLE_NONE;
+    }
     row->states_damaged = row->states_damaged && row->damaged != exported->damaged;
     row->states_inspection = row->states_inspection && row->inspection != exported->inspection;
     row->damaged = row->states_damaged ? row->damaged : unstated;

@@ -147,8 +147,14 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
         .damaged = cell->damaged,
         .inspection = cell->inspection,
         .retired = cell->retired != 0,
-        .has_edited_marks = is_edited(reader, STOCK_DAMAGED, row->damaged, cell->damaged) ||
-                            is_edited(reader, STOCK_INSPECTION, row->inspection, cell->inspection),
+        .has_edited_marks =
+            is_edited(reader, STOCK_DAMAGED,
+                      reader->list->is_feed ? shown_marks(reader, STOCK_DAMAGED) : row->damaged,
+                      cell->damaged) ||
+            is_edited(reader, STOCK_INSPECTION,
+                      reader->list->is_feed ? shown_marks(reader, STOCK_INSPECTION)
+                                            : row->inspection,
+                      cell->inspection),
         .has_other_edits = is_edited(reader, STOCK_SHORTFALL, row->exported_shortfall,
                                      row->on_hand == 0 ? cell->shortfall : 0),
     };

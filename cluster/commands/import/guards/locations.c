@@ -175,10 +175,17 @@ static void remember_zero(struct locations *locations, struct bytes spelling)
 }
 
 /* Call this for each row with a location, after remember_zero if that applies. */
-static void count_named_row(struct locations *locations, struct bytes name)
+static void count_named_row(struct locations *locations, struct bytes name, uint32_t warehouse)
 {
+    struct error ignored;
+    int64_t number;
     locations->has_named_row = true;
-    locations->has_nonzero |= !bytes_equal(name, buffer_bytes(&locations->zero));
+    if (!bytes_equal(name, buffer_bytes(&locations->zero))) {
+        locations->has_nonzero = true;
+        /* Another spelling of 0 is the same warehouse. */
+        locations->has_one =
+            locations->has_one || (warehouse == 1 && !cell_number(name, 0, 0, &number, &ignored));
+    }
 }
 
 /* Parses a location name as a warehouse number. 0 means the default warehouse, 1. A name can be
@@ -255,9 +262,9 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
     uint32_t previous_count = locations->seen.count;
     uint32_t number = id_table_add(&locations->seen, name);
     if (number < previous_count) {
-        count_named_row(locations, name);
         memcpy(warehouse, locations->warehouses.data + number * sizeof *warehouse,
                sizeof *warehouse);
+        count_named_row(locations, name, *warehouse);
         return check_only(locations, file, *warehouse, error);
     }
     const char *text = id_table_text(&locations->seen, number);
@@ -271,7 +278,7 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
         *warehouse = add_unknown(locations, file, text, why.text);
     }
     buffer_append(&locations->warehouses, warehouse, sizeof *warehouse);
-    count_named_row(locations, name);
+    count_named_row(locations, name, *warehouse);
     if (locations->cli->exit_code != EXIT_CODE_DONE) {
         error_refuse(error, ERROR_BROKEN, "cannot read the names of the warehouses");
         return table_file_add_location(file, error);
@@ -314,7 +321,7 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
     if (number == 0) {
         remember_zero(locations, cell);
     }
-    count_named_row(locations, cell);
+    count_named_row(locations, cell, *warehouse);
     return table_file_number(file, column, 0, UINT32_MAX, &number, error) &&
            check_only(locations, file, number == 0 ? 1 : *warehouse, error);
 }
@@ -397,11 +404,22 @@ static void report_empty(const struct locations *locations, struct remedies *rem
 }
 
 /* A system that numbers its warehouses from 0 would have its first two merged. */
-static void report_zero(const struct locations *locations, const char *name)
+static void report_zero(const struct locations *locations, const char *name,
+                        struct remedies *remedies, struct line_errors *line_errors)
 {
     struct bytes zero = buffer_bytes(&locations->zero);
-    if (zero.len > 0 && locations->has_nonzero) {
-        int len = bytes_shown_len(zero, SHOWN_NAME_BYTES);
+    int len = bytes_shown_len(zero, SHOWN_NAME_BYTES);
+    if (zero.len > 0 && locations->has_one) {
+        struct error text;
+        remedies_add_blank(remedies, "location", zero, REMEDY_NEEDS_WAREHOUSE);
+        error_set(
+            &text,
+            "%s: the file has the warehouses %.*s and 1, which would be merged; give the first a "
+            "number with --location %.*s=NUMBER, or use --location %.*s=1 if they are the same",
+            name, len, (const char *)zero.data, len, (const char *)zero.data, len,
+            (const char *)zero.data);
+        line_errors_add_major(line_errors, 0, text.text, remedies);
+    } else if (zero.len > 0 && locations->has_nonzero) {
         cli_note(
             locations->cli,
             "%s: warehouse %.*s is read as warehouse 1; if it is a separate warehouse, give it "
@@ -435,12 +453,13 @@ void locations_end_file(struct locations *locations, const struct table_file *fi
                               remedies);
     }
     if (table_file_layout(file)->kind != FILE_COUNT) { /* there, 0 is the count's warehouse */
-        report_zero(locations, name);
+        report_zero(locations, name, remedies, line_errors);
     }
     buffer_free(&text);
     buffer_free(&locations->above);
     buffer_free(&locations->zero);
     locations->has_nonzero = false;
+    locations->has_one = false;
     locations->empty_line = 0;
     locations->has_other_warehouse = false;
 }

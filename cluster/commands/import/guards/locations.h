@@ -38,6 +38,7 @@ struct locations {
     struct buffer
         zero;         /* the first spelling of warehouse 0, such as "00"; empty if there is none */
     bool has_nonzero; /* true if some row has a location other than that */
+    bool has_one;     /* true if such a location is warehouse 1 */
 };
 
 /* Returns true if the file, or an option, has given some row a warehouse. */
@@ -76,8 +77,8 @@ bool locations_read_level(struct locations *locations, const struct table_file *
 /* Remembers the row's warehouse cell for `--empty-warehouse above`. Call this for every row, even a
  * skipped one, because the rows below may take their warehouse from it. */
 void locations_enter_row(struct locations *locations, const struct table_file *file, size_t column);
-/* Adds the errors about unknown names and empty cells, and prints a note if the file has both
- * warehouse 0 and others. `name` is the name of the file. */
+/* Adds the errors about unknown names and empty cells, and about warehouse 0 beside others.
+ * `name` is the name of the file. */
 void locations_end_file(struct locations *locations, const struct table_file *file,
                         const char *name, struct line_errors *line_errors);
 

@@ -23,6 +23,7 @@
 #include "base/event_time.h"
 #include "base/limits.h"
 #include "commands/import/edits/exported_rows.h"
+#include "commands/import/guards/unsellable.h"
 #include "commands/import/held_units.h"
 #include "commands/import/rules/predict_level.h"
 #include "commands/import/sorted_rows.h"
@@ -412,8 +413,11 @@ static bool take_level(struct stock_reader *reader, const struct location_column
         !take_on_hand(reader, sku, warehouse, &row, error) ||
         !take_conditions(reader, &row, error) || !take_as_of(reader, &row.as_of_ms, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
-        !take_policy(file, &row.policy, error) ||
-        (reader->list->lots.columns.is_by_lot && !take_lot(reader, sku, warehouse, &row, error))) {
+        !take_policy(file, &row.policy, error)) {
+        return false;
+    }
+    unsellable_take(reader, &row);
+    if (reader->list->lots.columns.is_by_lot && !take_lot(reader, sku, warehouse, &row, error)) {
         return false;
     }
     exported_rows_take(reader, sku, warehouse, &row);
@@ -587,12 +591,8 @@ static bool take_stock_row(struct stock_reader *reader, const struct table_file 
     if (!has_sku && reader->is_platform_export) {
         return skip_row(reader, &reader->without_sku, error);
     }
-    for (size_t i = 0; i < sizeof reader->warned / sizeof *reader->warned; i++) {
-        const struct stock_warning *warning = &reader->layout->warnings[i];
-        if (warning->applies != NULL && !(warning->unless_marks && reader->import->marks) &&
-            warning->applies(file)) {
-            noted_rows_add(&reader->warned[i], file);
-        }
+    if (reader->layout->warning.applies != NULL && reader->layout->warning.applies(file)) {
+        noted_rows_add(&reader->warned, file);
     }
     return reader->location_count > 0 ? take_locations(reader, error)
                                       : take_level(reader, NULL, error);
@@ -628,9 +628,9 @@ static void report(const struct stock_reader *reader)
     if (reader->with_invalid_item.count > 0) {
         cli_note(reader->import->cli, "%s", reader->first_item_error.text);
     }
-    for (size_t i = 0; i < sizeof reader->warned / sizeof *reader->warned; i++) {
-        noted_rows_report(&reader->warned[i], reader->import, reader->layout->warnings[i].text);
-    }
+    noted_rows_report(&reader->zeroed, reader->import,
+                      "imported as 0, because of --zero-unsellable");
+    noted_rows_report(&reader->warned, reader->import, reader->layout->warning.text);
 }
 
 static void take_spilled_duplicate(void *user, const char *sku, struct stock_row *first,
@@ -708,6 +708,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
     }
     held_units_free(&held);
     buffer_free(&reader.exported_texts);
+    unsellable_free(&reader.unsellable);
     free(reader.locations);
     return line_errors->count == 0;
 }

@@ -61,7 +61,7 @@ static bool has_foreign_version(const struct stock_reader *reader)
                             "on_hand");
 }
 
-/* A feed's damaged and inspection columns are read only with --marks. Many systems export these
+/* A feed's damaged and inspection columns are applied only with --marks. Many systems export these
  * columns but leave them at 0. Importing those zeros would put all damaged units on sale. */
 static void choose_mark_columns(struct stock_reader *reader)
 {
@@ -73,8 +73,6 @@ static void choose_mark_columns(struct stock_reader *reader)
         reader->list->states_inspection = has_inspection;
     } else {
         reader->ignores_mark_columns = has_damaged || has_inspection;
-        table_file_move(file, STOCK_DAMAGED, TABLE_NO_CELL);
-        table_file_move(file, STOCK_INSPECTION, TABLE_NO_CELL);
     }
 }
 
@@ -179,7 +177,7 @@ void stock_header_report(const struct stock_reader *reader)
         }
     }
     if (reader->ignores_mark_columns) {
-        buffer_printf(&text, "; damaged and inspection units are read only with --marks");
+        buffer_printf(&text, "; damaged and inspection units are applied only with --marks");
     }
     buffer_append(&text, "", 1);
     import_report_columns(reader->import, reader->file, text.len > 1 ? (char *)text.data : NULL);

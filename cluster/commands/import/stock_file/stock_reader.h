@@ -10,6 +10,14 @@
 #include "commands/import/stock_list.h"
 #include "files/exported_cell.h"
 
+/* The state of guards/unsellable.c. */
+struct unsellable_columns {
+    bool is_started;
+    uint64_t name_changes; /* table_file_name_changes when `suspects` was built */
+    struct buffer suspects;
+    struct id_table harmless[2]; /* the statuses and the dates that are known to be harmless */
+};
+
 struct stock_reader {
     struct stock_list *list;
     const struct import *import;
@@ -26,6 +34,7 @@ struct stock_reader {
     bool is_exported_row; /* true if `exported` describes the current row */
     struct exported_cell exported;
     struct buffer exported_texts;
+    struct unsellable_columns unsellable;
     bool has_rules;
     /* Fetched from the cluster only if a quantity is negative with --net-of. */
     struct ledger_rules rules;
@@ -36,7 +45,8 @@ struct stock_reader {
     struct noted_rows negative;
     struct noted_rows rounded;
     struct noted_rows nearly_whole;
-    struct noted_rows warned[2];
+    struct noted_rows warned;
+    struct noted_rows zeroed;
     struct noted_rows summed;
     struct noted_rows subtotals;
     struct noted_rows with_invalid_item;
@@ -50,6 +60,18 @@ struct stock_reader {
 static inline enum stock_column inspection_column(const struct stock_reader *reader)
 {
     return reader->layout->has_unavailable ? STOCK_OTHER_EXTRA : STOCK_INSPECTION;
+}
+
+/* Returns the units in a column of marks, which need not be valid unless --marks applies them. */
+static inline int64_t shown_marks(const struct stock_reader *reader, enum stock_column column)
+{
+    struct bytes cell = table_file_text(reader->file, column);
+    struct decimal units;
+    struct error ignored;
+    return cell.len > 0 && cell_decimal(cell, table_file_decimal_mark(reader->file, column), 0,
+                                        LIMIT_QUANTITY, &units, &ignored)
+               ? units.whole
+               : 0;
 }
 
 static inline bool is_export_by_lot(const struct stock_reader *reader)

@@ -12,6 +12,7 @@
 
 #include "base/limits.h"
 #include "commands/import/edits/exported_rows.h"
+#include "commands/import/guards/unsellable.h"
 #include "commands/import/rules/predict_level.h"
 #include "output/readable.h"
 
@@ -90,6 +91,7 @@ static bool add_to_row(struct stock_row *sum, const struct stock_row *row, struc
     sum->lacks_quantity = sum->lacks_quantity && row->lacks_quantity;
     sum->states_damaged = sum->states_damaged || row->states_damaged;
     sum->states_inspection = sum->states_inspection || row->states_inspection;
+    unsellable_merge(sum, row);
     add_marks(&sum->damaged, row->damaged);
     add_marks(&sum->inspection, row->inspection);
     return true;
@@ -133,7 +135,7 @@ static void check_lot_totals(struct stock_reader *reader)
 {
     const struct stock_list *list = reader->list;
     for (size_t i = 0; i < stock_list_count(list); i++) {
-        const struct stock_row *row = stock_list_row(list, i);
+        struct stock_row *row = stock_list_row(list, i);
         hf_stock_key key = stock_list_key(list, i);
         uint32_t number;
         int64_t marked =
@@ -146,7 +148,7 @@ static void check_lot_totals(struct stock_reader *reader)
                                  "adds up to %" PRId64 " on hand, with %" PRId64
                                  " damaged or in inspection; correct the quantities",
                                  row->on_hand, marked);
-        } else if (!is_export_by_lot(reader)) {
+        } else if (!is_export_by_lot(reader) && !unsellable_take_subtotal(reader, row)) {
             lot_rows_note_subtotal(&list->lots, row->lots, &reader->subtotals);
         }
     }

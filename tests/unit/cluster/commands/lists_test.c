@@ -234,7 +234,7 @@ static void rows_are_joined_to_orders(void **state)
     assert_holds("order,sku,quantity\n", "");
     /* What holds nothing any more is left out. */
     assert_holds(
-        "order,sku,quantity,status,deleted_at\n1,A,1,active,\n2,A,1,Confirmed,\n3,A,1,,NULL\n"
+        "order,sku,quantity,status,deleted_at\n1,A,1,active,\n2,A,1,Cancelled,\n3,A,1,,NULL\n"
         "4,A,1,,2026-11-20 07:30\n5,A,0,3,\n",
         "1 A@1=1 until 30; 3 A@1=1 until 30; ");
 }
@@ -252,6 +252,8 @@ static void holds_that_are_none(void **state)
               "until \"2026-11-20 06:00Z\" is earlier than");
     BAD_HOLDS("1,A,1,,2027-12-20 06:00Z,\n", "is more than 366 days ahead");
     BAD_HOLDS("1,A,1,,,soon\n", "ttl \"soon\" is not a duration such as");
+    assert_complaints("order,sku,quantity,status\n1,A,1,Confirmed\n", hold_layouts, 1,
+                      "the order is paid");
     assert_complaints("order,sku,quantity,status\n1,A,1,odd\n", hold_layouts, 1,
                       "status \"odd\" is not a known hold status");
     assert_complaints("order,sku,quantity,operation_type\n1,A,1,lock\n", hold_layouts, 1,

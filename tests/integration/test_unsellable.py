@@ -1,0 +1,139 @@
+#!/usr/bin/python3
+"""An import does not sell units that its file shows as not for sale."""
+
+import json
+import subprocess
+
+import harness
+from import_case import REFUSED, FeedCase, text_of
+from unsellable_files import FILES, HEALTHY
+
+
+class Files(FeedCase):
+    def test_a_stock_list_stops(self):
+        for number, file in enumerate(FILES):
+            with self.subTest(file.content):
+                content = file.content.replace("X,", f"X{number},")
+                self.stock("set", f"X{number}", 1)
+                self.assert_stops(content, file.options[0], "--overwrite", "--dry-run")
+                self.assert_stops(content, file.message, "--overwrite")
+                self.agreed(content, "--overwrite", *file.options)
+                self.assertEqual(self.levels("available")[f"X{number}"], file.available)
+
+    def test_a_feed_refuses_only_that_stock_level(self):
+        for number, file in enumerate(FILES):
+            with self.subTest(file.content):
+                content = file.content.replace("X,", f"X{number},").replace("OK,", f"OK{number},")
+                self.stock("set", f"X{number}", 1)
+                options = ("--complete", "--sku-prefix", f"X{number}")
+                self.assertEqual(self.apply(content, *options, status=REFUSED), {"created": 1, "refused": 1})
+                self.assertEqual((self.levels()[f"X{number}"], self.levels()[f"OK{number}"]), (1, 7))
+                self.apply(content, *file.options)
+                self.assertEqual(self.levels("available")[f"X{number}"], file.available)
+
+    def test_healthy_files_are_imported(self):
+        for number, content in enumerate(HEALTHY):
+            for options in (["--overwrite"], ["--as-of", "now"]):
+                with self.subTest(content, options=options):
+                    self.stock("set", "X", 1)
+                    self.load(content, *options, "--request-id", f"file-{number}")
+                    self.assertEqual(self.levels("available")["X"], 10)
+
+    def test_units_that_the_ledger_withholds_are_no_reason_to_stop(self):
+        self.load("sku,lot,expires,on_hand\nMILK,L1,2020-01-31,4\nMILK,L2,2099-01-31,6\nMUG,,,9\n")
+        self.stock("mark", "MUG", 4, "--as", "damaged")
+        self.apply("sku,on_hand,inspection\nMUG,11,4\n")
+        self.apply("sku,on_hand,damaged\nMUG,11,1\n")
+        self.apply("sku,on_hand,expiry\nMILK,4,2020-01-31\nMILK,7,2099-01-31\n", "--sum-duplicates")
+        self.assertEqual(self.levels("available"), {"MILK": 7, "MUG": 7})
+        self.apply("sku,on_hand,damaged\nMUG,6,9\n", "--net-of", "unsellable")
+        self.assertEqual(self.levels("available")["MUG"], 6)
+
+    def test_a_stale_row_is_not_refused(self):
+        earlier = self.moment()
+        self.stock("set", "A", 10)
+        self.assertEqual(self.agreed("sku,on_hand,damaged\nA,10,4\n", "--as-of", earlier), {"stale": 1})
+
+    def test_an_export_with_as_many_units_without_a_lot(self):
+        self.load("sku,lot,expires,on_hand\nJ,L1,2099-01-31,10\nJ,L2,2099-02-27,20\nJ,,,30\nK,,,1\n", "--force")
+        export = self.holdfast("export", "stock").stdout
+        self.endpoints = self.open_cluster(1).endpoints
+        self.assert_imports(export, {"J": 60, "K": 1})
+
+    def test_an_edited_export_with_more_marks(self):
+        self.stock("set", "A", 10)
+        row = json.loads(self.holdfast("export", "stock", "--json").stdout) | {"on_hand": 14, "damaged": 4}
+        self.assert_stops(json.dumps(row), "use --marks", "--overwrite")
+        self.load(json.dumps(row), "--overwrite", "--marks")
+        self.assertEqual((self.levels(), self.levels("available")), ({"A": 14}, {"A": 10}))
+
+
+class OtherStops(FeedCase):
+    def test_a_paid_order_among_holds(self):
+        holds = "order,sku,quantity,status\n{0}1,{0},2,paid\n{0}2,{0},1,pending\n"
+        for sku, option, reserved in (("A", "--confirm", 3), ("B", "--skip-paid", 1)):
+            self.stock("set", sku, 10)
+            self.assert_stops(holds.format(sku), option)
+            self.load(holds.format(sku), option)
+            self.assertEqual(self.levels("reserved")[sku], reserved)
+
+    def test_the_warehouses_0_and_1(self):
+        content = "sku,warehouse,on_hand\nA,0,5\nB,1,7\n"
+        self.assert_stops(content, "--location 0=1")
+        self.assert_imports(content, {"A": 5, "B": 7}, "--location", "0=1")
+        self.assert_imports("sku,warehouse,on_hand\nC,0,5\nD,00,7\nE,,1\n", {"C": 5, "D": 7, "E": 1})
+
+    def test_a_day_is_no_time(self):
+        self.assert_stops(text_of({"A": 30}), '--as-of "2026-11-20 00:00"', "--as-of", "20.11.2026")
+        self.assert_stops(text_of({"A": 30}), "has no time of day", "--as-of", "yesterday")
+        self.assert_imports(text_of({"A": 30}), {"A": 30}, "--as-of", "2026-11-20 00:00")
+
+
+class NewCluster(harness.TestCase):
+    MILK = "sku,lot,expires,on_hand\nMILK,L1,2020-01-31,10\n"
+
+    def test_an_import_waits_for_the_ledger_version(self):
+        cluster = self.new_cluster(3)
+        first, *others = cluster.nodes
+        first.start()
+        harness.wait_until(lambda: first.status() is not None, "the node answers")
+        path = harness.WORK.new("file") / "milk.csv"
+        path.write_text(self.MILK)
+        command = [harness.HOLDFAST, "import", path, "-o", "json", "--endpoints", cluster.endpoints]
+        with harness.spawn(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as run:
+            for node in others:
+                node.start()
+            output, messages = run.communicate(timeout=harness.seconds(60))
+        self.assertEqual(run.returncode, 0, messages)
+        self.assertTrue(json.loads(output)["import_id"])
+        stock = json.loads(harness.holdfast("stock", "get", "MILK", "-o", "json", endpoints=cluster.endpoints).stdout)
+        self.assertEqual((stock["stock"]["on_hand"], stock["stock"]["available"]), (10, 0))
+
+    def test_a_ledger_without_lots_stops_at_an_expired_one(self):
+        endpoints = self.open_cluster(1, ledger_version=4).endpoints
+        run = harness.holdfast("import", "-", input=self.MILK, endpoints=endpoints)
+        self.assertEqual((run.returncode, "--zero-unsellable" in run.stderr), (2, True), run.stderr)
+
+
+class LargeFiles(FeedCase):
+    def test_a_count_of_totals_with_more_lots_than_a_command_may_load(self):
+        skus = [f"S{i}" for i in range(330)]
+        self.load("sku,lot,on_hand\n" + "".join(f"{sku},L{i},1\n" for sku in skus for i in range(125)), "--by-lot")
+        self.holdfast("count", "open", "c")
+        sheet = self.write("sku,counted\n" + "".join(f"{sku},125\n" for sku in skus))
+        (summary,) = self.json_lines("count", "submit", "c", "--counted-at", "now", "--file", sheet)
+        self.assertEqual(summary["submitted"], len(skus))
+
+    def test_an_undo_counts_the_created_levels_that_remain(self):
+        self.load(text_of({"EMPTY": 0, "OLD": 5}))
+        levels = {f"N{i}": 2 for i in range(1200)} | {"EMPTY": 3, "OLD": 9}
+        import_id = self.summary(text_of(levels), "--overwrite")["import_id"]
+        self.stock("adjust", "N1", "+4", "--reason", "RECEIVE")
+        self.holdfast("order", "sell", "o", "N2=1")
+        preview = self.holdfast("undo", import_id, "--dry-run").stderr
+        self.assertIn("1,199 stock levels that the import created would remain, with 0 units", preview)
+        self.assertEqual(self.json_lines("undo", import_id)[0]["created_remaining"], 1199)
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,46 @@
+"""Files that show units of the SKU X as not for sale. Each also has 7 units of OK. The console's tests use them too."""
+
+import dataclasses
+from collections.abc import Sequence
+
+
+@dataclasses.dataclass(frozen=True)
+class File:
+    """`options` are named by the stop, and give `available` units of X."""
+
+    content: str
+    message: str
+    options: Sequence[str]
+    available: int
+
+
+ZERO = ("--zero-unsellable",)
+MARKED, EXPIRED, BLOCKED = "as damaged or in inspection", "as expired", "as blocked"
+FILES = [
+    File("sku,on_hand,damaged\nX,10,4\nOK,7,0\n", MARKED, ("--marks",), 6),
+    File("Handle,SKU,Location,Unavailable,On hand\nx,X,Shop,4,10\nok,OK,Shop,0,7\n", MARKED, ("--marks",), 6),
+    File("sku,on_hand,expiry_date\nX,10,2020-01-31\nOK,7,2099-01-31\n", EXPIRED, ZERO, 0),
+    File("sku,on_hand,MHD\nX,10,15.03.20\nOK,7,\n", EXPIRED, ZERO, 0),
+    File("sku,on_hand,Best before\nX,10,01/02/2020\nOK,7,01/02/2099\n", EXPIRED, ZERO, 0),
+    File("sku,on_hand,batch,expiry\nX,10,,2020-01-31 08:00\nOK,7,,\n", EXPIRED, ZERO, 0),
+    File("sku,on_hand,status\nX,10,On hold\nOK,7,active\n", BLOCKED, ZERO, 0),
+    File("sku,on_hand,lot,recalled\nOK,7,L1,0\nX,10,L1,1\n", BLOCKED, ZERO, 0),
+    File("sku,on_hand,lot,status\nX,10,L1,blocked\nOK,7,L1,\n", BLOCKED, ("--map", "recalled=status"), 0),
+    File("source_code,sku,status,quantity\ndefault,X,0,10\ndefault,OK,1,7\n", "as out of stock", ZERO, 0),
+    File(
+        "sku,lot,expires,on_hand\nX,L1,2099-01-31,10\nX,L2,2099-02-27,20\nX,,,30\nOK,,,7\n",
+        "looks like a subtotal",
+        ("--force",),
+        60,
+    ),
+]
+# Each has 10 units of X for sale.
+HEALTHY = [
+    "sku,on_hand,damaged,inspection\nX,10,0,\n",
+    "sku,on_hand,expiry_date\nX,10,2099-01-31\nSOLD,0,2020-01-31\n",
+    "sku,on_hand,expiry_date\nX,10,1970-01-01\nA,1,0000-00-00\nB,2,never\nC,4,9999-12-31\nD,8,30\n",
+    "sku,on_hand,Price expires,updated_at\nX,10,2020-01-31,2020-01-31\n",
+    "sku,on_hand,status,note\nX,10,1,blocked\nSOLD,0,blocked,\n",
+    "source_code,sku,status,quantity\ndefault,X,1,10\ndefault,SOLD,0,0\n",
+    "sku,lot,expires,on_hand\nX,L1,2099-01-31,5\nX,,,5\nOK,,,7\n",
+]
