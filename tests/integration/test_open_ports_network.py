@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 import harness  # isort: skip  (first: it finds grpcio and the stubs)
+import grpc
 import released
 from harness import HOLDFASTD, WORK, wait_until
 from load import Load
@@ -85,6 +86,19 @@ class Clusters(OpenPortsCase):
             self.assert_refused(restart, f"reach {INTERFACE}:.* option tls is not set", START_AND_CHECK)
             node.told = ["--tls", "off"]
 
+    def start_selling(self, config, program):
+        cluster = self.new_cluster(3, election_timeout_ms=1000, flags=config, program=program)
+        for node in cluster.nodes:
+            node.client_address, node.peer_address = address_on(INTERFACE), address_on(INTERFACE)
+        members = ",".join(f"{node.id}={node.peer_address}" for node in cluster.nodes)
+        for node in cluster.nodes:
+            node.told = ["--id", node.id, "--initial-cluster", members]
+        cluster.start()
+        load = Load(cluster, clients=3)
+        self.addCleanup(load.stop)
+        load.wait_more(25, 60)
+        return cluster, load
+
     def replace(self, cluster, load, node, program):
         if node.running:
             self.assertEqual(node.terminate(), 0)
@@ -97,16 +111,7 @@ class Clusters(OpenPortsCase):
     def test_an_open_cluster_adds_two_lines_upgrades_and_rolls_back(self):
         earlier = released.holdfastd()
         config = self.config("log-segment-bytes = 1MiB\n")
-        cluster = self.new_cluster(3, election_timeout_ms=1000, flags=config, program=earlier)
-        for node in cluster.nodes:
-            node.client_address, node.peer_address = address_on(INTERFACE), address_on(INTERFACE)
-        members = ",".join(f"{node.id}={node.peer_address}" for node in cluster.nodes)
-        for node in cluster.nodes:
-            node.told = ["--id", node.id, "--initial-cluster", members]
-        cluster.start()
-        load = Load(cluster, clients=3)
-        self.addCleanup(load.stop)
-        load.wait_more(25, 60)
+        cluster, load = self.start_selling(config, earlier)
 
         first = cluster.followers()[0]
         self.assertEqual(first.terminate(), 0)
@@ -126,6 +131,24 @@ class Clusters(OpenPortsCase):
                 self.replace(cluster, load, node, program)
         load.stop()
         load.check(self)
+
+    def test_an_open_cluster_enables_tls_and_then_access_control(self):
+        files, _ = self.certificates(INTERFACE)
+        credentials = grpc.ssl_channel_credentials(files[-1].read_bytes())
+        config = self.config("tls = off\naccess = off\n")
+        cluster, load = self.start_selling((*config, *files, "--admin-token", self.token), HOLDFASTD)
+        for tls, access in (("accept", "off"), ("dial", "off"), ("require", "off"), ("require", "on")):
+            self.config(f"tls = {tls}\naccess = {access}\n")
+            for node in [*cluster.followers(), cluster.leader()]:
+                self.replace(cluster, load, node, HOLDFASTD)
+            load.credentials, load.token = credentials, self.token.read_text().strip()
+            for node in cluster.nodes:
+                node.close_stubs()
+                node.credentials, node.token = load.credentials, load.token
+        load.stop()
+        load.check(self)
+        anonymous = harness.holdfast("stock", "list", "--tls-ca", files[-1], endpoints=cluster.endpoints)
+        self.assertEqual((anonymous.returncode, "token" in anonymous.stderr), (3, True), anonymous)
 
 
 if __name__ == "__main__":
