@@ -181,7 +181,8 @@ class Caller<Int extends Int64> {
       for (const form of ["All", "Lines"] as const) {
         define(`${name}${form}`, async (client, request, options) => {
           checkSelection(name, form, request);
-          return client.#call(name, request, options);
+          const isWholeReturn = name === "returnOrder" && form === "All";
+          return client.#call(name, isWholeReturn ? { ...plainRequest(name, request), all: true } : request, options);
         });
       }
     }

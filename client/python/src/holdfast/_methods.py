@@ -47,7 +47,13 @@ class Method:
     def message_for_all(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
         if fields.get("lines") is not None or getattr(request, "lines", None):
             raise errors.Invalid(f"{self.python_name}_all takes no lines. To select lines, use {self.python_name}_lines.")
-        return self.message(request, fields)
+        message = self.message(request, fields)
+        if self.request is not pb.ReturnOrderRequest:
+            return message
+        whole = pb.ReturnOrderRequest()
+        whole.CopyFrom(message)  # the caller's request stays unchanged
+        whole.all = True
+        return whole
 
     def message_for_lines(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
         fields = {name: _as_message(name, value) for name, value in fields.items()}
