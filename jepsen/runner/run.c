@@ -180,7 +180,7 @@ static bool open_stage(struct run *run, struct error *error)
         .workload = run->options->workload,
         .recorder = run->recorder,
         .directory = run->result->directory,
-        .program = run->programs.node,
+        .program = run->chaos.upgrade_from != NULL ? run->chaos.upgrade_from : run->programs.node,
         .disk_faults = library_to_preload(run, false),
         .faketime = library_to_preload(run, true),
         .seed = run->options->seed,
@@ -290,6 +290,56 @@ static bool finish(struct run *run, struct error *error)
            storm_end_nodes(&run->storm, error);
 }
 
+/* Replaces the nodes of --upgrade-from one at a time. The ledger keeps its version. */
+static bool replace_nodes(struct run *run, struct error *error)
+{
+    struct nodes *nodes = run->stage.nodes;
+    bool ok = nodes_set_program(nodes, run->programs.node, error);
+    for (uint32_t id = 1; ok && id <= nodes_last(nodes); id++) {
+        ok = nodes_terminate(nodes, id, error) && nodes_start(nodes, id, error) &&
+             nodes_wait_healthy(nodes, HEALTHY_LIMIT_MS, error);
+    }
+    return ok;
+}
+
+/* Raises the ledger by at least one version, while the load runs. */
+static bool raise_under_load(struct run *run, struct error *error)
+{
+    hf_client *client = nodes_operator(run->stage.nodes, error);
+    hf_status *status;
+    if (client == NULL) {
+        return false;
+    }
+    bool ok = hf_get_status(client, NULL, NULL, &status) == HF_OK ||
+              error_set(error, "cannot read the ledger version: %.300s", status->message);
+    uint32_t version = status->ledger_version;
+    hf_free(status);
+    if (!ok || !nodes_raise_ledger(run->stage.nodes, version + 1, HEALTHY_LIMIT_MS, error)) {
+        return false;
+    }
+    printf("raised the ledger from version %u after %" PRIu64 " operations\n", version,
+           load_operations(run->stage.load));
+    fflush(stdout);
+    return true;
+}
+
+/* Injects faults for --time. With --upgrade-from, half of that time precedes the raise. */
+static enum storm_end run_planned(struct run *run, struct error *error)
+{
+    const struct schedule_choice choice = chaos_options_choice(&run->chaos);
+    uint64_t seed = run->options->seed;
+    if (run->chaos.upgrade_from == NULL) {
+        return run_round(run, &choice, seed, run->chaos.time_ms, error);
+    }
+    enum storm_end end = run_round(run, &choice, seed, run->chaos.time_ms / 2, error);
+    if (end != STORM_OVER || run->result->interrupted) {
+        return end;
+    }
+    return raise_under_load(run, error)
+               ? run_round(run, &choice, ~seed, run->chaos.time_ms / 2, error)
+               : STORM_BROKEN;
+}
+
 static bool run_phases(struct run *run, struct error *error)
 {
     struct error stop_error;
@@ -297,11 +347,11 @@ static bool run_phases(struct run *run, struct error *error)
         return error_wrap(error, "the new cluster did not become healthy");
     }
     if (!nodes_raise_ledger(run->stage.nodes, ORDER_RULES_VERSION, HEALTHY_LIMIT_MS, error) ||
+        (run->chaos.upgrade_from != NULL && !replace_nodes(run, error)) ||
         !load_begin(run->stage.load, error) || !load_start(run->stage.load, error)) {
         return false;
     }
-    const struct schedule_choice choice = chaos_options_choice(&run->chaos);
-    enum storm_end end = run_round(run, &choice, run->options->seed, run->chaos.time_ms, error);
+    enum storm_end end = run_planned(run, error);
     if (end == STORM_OVER) {
         end = extend(run, error);
     }

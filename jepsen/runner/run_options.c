@@ -77,6 +77,9 @@ static const struct option {
     {"program", "FILE", KIND_TEXT, offsetof(struct chaos_options, program), 0, 0,
      "the holdfastd to test (default: this build's holdfastd, or holdfastd-planted with "
      "--planted)"},
+    {"upgrade-from", "FILE", KIND_TEXT, offsetof(struct chaos_options, upgrade_from), 0, 0,
+     "create the cluster with this holdfastd of an earlier ledger version, replace its nodes, and "
+     "raise the version halfway through the run"},
     {"store", "DIR", KIND_TEXT, offsetof(struct chaos_options, store), 0, 0,
      "where runs are kept (default store)"},
     {"disk-faults", "LIB", KIND_TEXT, offsetof(struct chaos_options, disk_faults), 0, 0,
@@ -481,6 +484,7 @@ void chaos_options_write(struct buffer *out, const struct chaos_options *options
     }
     write_option(out, "planted", options->planted);
     write_option(out, "program", options->program);
+    write_option(out, "upgrade-from", options->upgrade_from);
     write_option(out, "disk-faults", options->disk_faults);
     write_option(out, "faketime", options->faketime);
     write_option(out, "store", strcmp(options->store, "store") == 0 ? NULL : options->store);

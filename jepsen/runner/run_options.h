@@ -37,12 +37,13 @@ struct chaos_options {
     int64_t soak_ms;   /* duration of a soak test; 0 to run each workload once */
     uint64_t seed;
     bool seed_given;
-    uint32_t narrow_mbits;   /* the bandwidth of the links of node 1; 0 if unlimited */
-    bool has_tls;            /* true if nodes and clients use TLS */
-    const char *planted;     /* name of the planted bug, or NULL */
-    const char *program;     /* NULL for this build's holdfastd */
-    const char *disk_faults; /* NULL for this build's library */
-    const char *faketime;    /* NULL for the system's library */
+    uint32_t narrow_mbits;    /* the bandwidth of the links of node 1; 0 if unlimited */
+    bool has_tls;             /* true if nodes and clients use TLS */
+    const char *planted;      /* name of the planted bug, or NULL */
+    const char *program;      /* NULL for this build's holdfastd */
+    const char *upgrade_from; /* the holdfastd that creates the cluster, or NULL */
+    const char *disk_faults;  /* NULL for this build's library */
+    const char *faketime;     /* NULL for the system's library */
     const char *store;
 };
 

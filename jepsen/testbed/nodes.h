@@ -81,6 +81,8 @@ const char *nodes_endpoints(struct nodes *nodes);
 /* Returns the id of the n-th node that is not gone. `n` counts from 0 and wraps around. */
 uint32_t nodes_nth_member(struct nodes *nodes, uint32_t n);
 
+/* Makes every later start of a node run this holdfastd. */
+bool nodes_set_program(struct nodes *nodes, const char *program, struct error *error);
 /* Starts the node's process. Use nodes_wait_healthy to wait until the node serves requests. */
 bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error);
 /* Sends SIGKILL and waits for the node to exit. Does nothing if the node is not running. */

@@ -154,7 +154,9 @@ enum client_outcome shop_release(struct shop *shop, struct client *client, uint3
 enum client_outcome shop_return(struct shop *shop, struct client *client, uint32_t client_number,
                                 const struct shop_order *order)
 {
-    return shop_command(shop, client, client_number, order, (hf_command){.kind = HF_RETURN_ORDER});
+    hf_request request = HF_REQUEST(HF_RETURN_ORDER);
+    request.all = true;
+    return shop_request(shop, client, client_number, order, request);
 }
 
 enum client_outcome shop_edit(struct shop *shop, struct client *client, uint32_t client_number,
