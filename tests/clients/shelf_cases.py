@@ -86,6 +86,8 @@ class Shelf:
         self.send("DeductNow", orderId="cups", lines=lines("CUP", 3))
         self.send("ReturnOrder", orderId="cups", lines=lines("CUP", 1), destination=2, condition="INSPECTION")
         self.expect("CUP", 2, onHand=1, inspection=1, available=0)
+        self.send("ReturnOrder", orderId="cups", all=True)
+        self.expect("CUP", onHand=7)
 
     def lost_goods(self):
         self.send("SetStock", sku="BOX", onHand="5")

@@ -146,7 +146,7 @@ class EveryList(LongCase):
         self.command("PutItem", sku="ZZ", name="Zebra lantern")
         for kind in ("sold", "returned", "released", "open"):
             (self.sell if kind in ("sold", "returned") else self.reserve)(*(f"{kind}-{i}" for i in numbers))
-        self.execute("returnOrder", ({"orderId": f"returned-{i}"} for i in numbers))
+        self.execute("returnOrder", ({"orderId": f"returned-{i}", "all": True} for i in numbers))
         self.execute("release", ({"orderId": f"released-{i}"} for i in numbers))
         delivery = {"toWarehouse": HAMBURG, "fromOutside": True, "lines": POT}
         for kind in ("closed", "open"):

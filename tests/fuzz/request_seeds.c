@@ -141,7 +141,7 @@ static void write_flash_sale(void)
          "\"near\":\"51,4\",\"requestId\":\"7\",\"purchaseLimits\":[{\"key\":\"ann\","
          "\"maximum\":2,\"until\":\"2025-12-25T00:00:00Z\"}]," LINE("A", "3") "}"},
         {"deduct_now", "{\"orderId\":\"o2\",\"replaces\":\"o1\"," LINE("A", "2") "}"},
-        {"return_order", "{\"orderId\":\"o2\",\"destination\":2,\"requestId\":\"8\"}"},
+        {"return_order", "{\"orderId\":\"o2\",\"destination\":2,\"all\":true,\"requestId\":\"8\"}"},
         {"adjust_stock", "{\"sku\":\"A\",\"change\":-3,\"reason\":\"LOST\",\"requestId\":\"9\"}"},
     };
     struct buffer sale = {0};
@@ -217,7 +217,8 @@ void write_seeds(void)
         {"extend", "{\"orderId\":\"o1\",\"ttl\":\"7200s\",\"requestId\":\"6\"}"},
         {"deduct", "{\"orderId\":\"o1\"," LINE("A", "1") ",\"requestId\":\"7\"}"},
         {"release", "{\"orderId\":\"o1\"}"},
-        {"return_order", "{\"orderId\":\"o1\",\"holdAgain\":\"o3\",\"requestId\":\"8\"}"},
+        {"return_order",
+         "{\"orderId\":\"o1\",\"holdAgain\":\"o3\",\"all\":true,\"requestId\":\"8\"}"},
         {"deduct_now", "{\"orderId\":\"o4\"," LINE("A", "1") "}"},
         {"cancel", "{\"orderId\":\"o4\",\"requestId\":\"9\"}"},
         {"transfer", "{" LINE("A", "1") ",\"toWarehouse\":1,\"requestId\":\"10\"}"},

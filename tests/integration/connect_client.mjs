@@ -46,6 +46,9 @@ async function shop(transport, name) {
     }
   }
   assert.deepEqual(seen, [SET, RESERVE, DEDUCT]);
+  const refund = { orderId: name, requestId: `return ${name}` };
+  await assert.rejects(ledger.returnOrder({ ...refund, lines: [] }), { code: Code.InvalidArgument });
+  assert.equal((await ledger.returnOrder({ ...refund, all: true })).verdict, Verdict.OK);
   await assert.rejects(async () => {
     for await (const event of ledger.watch({ skus: [sku], position: 'nowhere' })) {
       assert.fail(`an event after no position: ${event.position}`);

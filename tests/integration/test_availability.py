@@ -74,7 +74,7 @@ def random_command(rng: random.Random, number: int) -> tuple[str, Any]:
             *[("Reserve", {"order_id": new, "lines": lines, "allow_backorder": rng.random() < 0.3})] * 3,
             *[("DeductNow", {"order_id": new, "lines": lines, "replaces": old if old != new else ""})] * 3,
             *[(rng.choice(["Deduct", "Release", "Cancel", "Confirm"]), {"order_id": old})] * 4,
-            *[("ReturnOrder", {"order_id": old, **arrival})] * 4,
+            *[("ReturnOrder", {"order_id": old, "all": True, **arrival})] * 4,
             ("Transfer", {"lines": lines, "to_warehouse": other}),
             *[("ShipTransfer", {"transfer_id": "truck", "lines": lines, "to_warehouse": other})] * 2,
             ("ReceiveTransfer", {"transfer_id": "truck", **arrival}),

@@ -58,8 +58,8 @@ class Conditions(ClusterCase):
             ("stock mark cup 1 --as damaged --from damaged", "must differ"),
             ("stock mark cup 0 --as damaged", "quantity"),
             ("stock mark cup 1 --as broken", "sellable, damaged, inspection"),
-            ("order return o --as damaged --discard", "--discard"),
-            ("order return o --to 2 --hold-again p", "--hold-again cannot be used"),
+            ("order return o --all --as damaged --discard", "--discard"),
+            ("order return o --all --to 2 --hold-again p", "--hold-again cannot be used"),
         ):
             with self.subTest(line):
                 self.assertIn(message, self.run_line(line, USAGE))

@@ -256,11 +256,11 @@ class Lots(CommandCase):
 
     def test_surprising_lots_are_explained(self):
         self.do("order sell o A=1")
-        self.do("order return o --lot L2", "not to the named one")
+        self.do("order return o --all --lot L2", "not to the named one")
         self.do("transfer ship t A=1 --to 2")
         self.do("transfer receive t --lot L9", "count the source by lot")
         self.do("order sell p A=5 --lot L1", "more units left a lot than it had")
-        self.do("order return p --lot L2", "LOT_CONFLICT", "count by lot afterwards", status=REFUSED)
+        self.do("order return p --all --lot L2", "LOT_CONFLICT", "count by lot afterwards", status=REFUSED)
         self.do("stock adjust A +9 --reason RECEIVE --lot OLD --expires 2020-01-01", "cannot be sold")
         self.do("order sell q A=1 --lot OLD --force", "BLOCKED_SALE")
         self.do("stock mark A 4 --as damaged --lot OLD")

@@ -119,10 +119,10 @@ class UnusedWarehouse(MistakeCase):
 
     def test_a_return(self):
         self.batch("order sell o A=1", "order sell p A=1", "order sell both A=1 B=1@2")
-        self.refused_twice("order return o --warehouse 2", "--to 2")
-        self.applied_once("order return o --warehouse 1")
-        self.applied_once("order return p --warehouse 2 --to 2")
-        self.warned(self.form("order return both --warehouse 2"), "the whole order")
+        self.refused_twice("order return o --all --warehouse 2", "--to 2")
+        self.applied_once("order return o --all --warehouse 1")
+        self.applied_once("order return p --all --warehouse 2 --to 2")
+        self.warned(self.form("order return both --all --warehouse 2"), "the whole order")
         self.assertEqual(self.levels(), {"A": 99, "A@2": 1, "B@2": 100})
 
     def test_a_receipt(self):
@@ -142,7 +142,7 @@ class UnusedWarehouse(MistakeCase):
     def test_a_retry_of_what_an_earlier_release_sent(self):
         """That release sent the same request with and without the option."""
         self.batch("order reserve o A=1 B=1@2", "order sell p A=1", "transfer ship t A=1 --to 1 --from-outside")
-        for i, line in enumerate(("order deduct o", "order return p", "transfer receive t")):
+        for i, line in enumerate(("order deduct o", "order return p --all", "transfer receive t")):
             self.do(f"{self.form(line)} --request-id {i}")
             self.assertIn("already applied", self.quiet(f"{self.form(line + ' --warehouse 2')} --request-id {i}"))
 
@@ -247,7 +247,7 @@ class Names(MistakeCase):
         store = self.write(STORE)
         for number, command in enumerate(
             (
-                "order return o --to",
+                "order return o --all --to",
                 "transfer receive t --to",
                 "order return p A=1 --as damaged --to",
                 "stock set A 1 --warehouse",
@@ -263,7 +263,7 @@ class Names(MistakeCase):
             self.warned(f"{command} {number}", f"warehouse {number} is not registered")
             self.assertIn(f"A@{number}", self.levels())
         self.warned(f"import {store} --dry-run --warehouse 99", "warehouse 99 is not registered")
-        self.quiet("order return p --to 22")
+        self.quiet("order return p --all --to 22")
         self.quiet("order sell known A=1@22 NEW=1@2 --force")
         self.quiet("stock set A 9 --warehouse 22")
         self.quiet("stock transfer A=1 --to 2")

@@ -58,13 +58,13 @@ class Orders(ClusterCase):
         self.holdfast("cluster", "upgrade")  # a new cluster does so by itself, in a moment
         self.holdfast("stock", "set", "cli-back", "5")
         self.holdfast("order", "reserve", "cli-back-1", "cli-back=4")
-        self.assertResult(self.json_line("order", "return", "cli-back-1", status=REFUSED), "QUANTITY_EXCEEDS_OPEN", order_state="ACTIVE")
+        self.assertResult(self.json_line("order", "return", "cli-back-1", "--all", status=REFUSED), "QUANTITY_EXCEEDS_OPEN", order_state="ACTIVE")
         self.holdfast("order", "deduct", "cli-back-1")
         part = self.json_line("order", "return", "cli-back-1", "cli-back=1", "--request-id", "cli-back-r")
         self.assertResult(part, "OK", replayed=False, order_state="DEDUCTED")
         again = self.json_line("order", "return", "cli-back-1", "cli-back=1", "--request-id", "cli-back-r")
         self.assertResult(again, "OK", replayed=True, order_state="DEDUCTED")
-        failed = self.json_line("order", "return", "cli-back-1", "--hold-again", "cli-back-2")
+        failed = self.json_line("order", "return", "cli-back-1", "--all", "--hold-again", "cli-back-2")
         self.assertResult(failed, "OK", order_state="RETURNED")
         self.assertIn("expires_at", failed)
         order = self.json_line("order", "get", "cli-back-2")["order"]

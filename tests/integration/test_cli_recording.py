@@ -123,7 +123,7 @@ class Recording(CommandCase):
     def test_a_resale_arrives_before_the_return(self) -> None:
         self.given("stock set A 1 --as-of 6h", "order sell #1 A=1 --occurred-at 5h")
         self.assertIn("has a shortfall of 1", self.cli("order sell #2 A=1 --occurred-at 3h --force").stderr)
-        self.given("order return #1 --occurred-at 4h")
+        self.given("order return #1 --all --occurred-at 4h")
         self.assert_stock(on_hand=0, shortfall=0)
 
     def test_force_on_stock_commands_in_a_batch(self) -> None:
@@ -138,9 +138,9 @@ class Recording(CommandCase):
 
     def test_holding_a_return_again(self) -> None:
         self.given("stock set A 0", "order sell #o A=1 --force")
-        self.assertIn("--hold-again", self.cli("order return #o --force", USAGE).stderr)
-        self.assertIn("or use --force", self.cli("order return #o --hold-again #new", REFUSED).stdout)
-        self.assertIn("overcommitted by 1", self.cli("order return #o --hold-again #new --force").stderr)
+        self.assertIn("--hold-again", self.cli("order return #o --all --force", USAGE).stderr)
+        self.assertIn("or use --force", self.cli("order return #o --all --hold-again #new", REFUSED).stdout)
+        self.assertIn("overcommitted by 1", self.cli("order return #o --all --hold-again #new --force").stderr)
 
     def test_a_mark_arrives_before_the_delivery(self) -> None:
         self.given("stock set A 0 --as-of 3h")
@@ -261,7 +261,9 @@ class Recording(CommandCase):
 
     def test_a_return_is_dated_before_its_sale(self) -> None:
         self.given("stock set A 5 --as-of 1h", "order sell #o A=2")
-        self.assertIn("--occurred-at is before the units left", self.cli("order return #o --occurred-at 2h").stdout)
+        self.assertIn(
+            "--occurred-at is before the units left", self.cli("order return #o --all --occurred-at 2h").stdout
+        )
         self.assert_stock(on_hand=5)
 
     def test_the_night_of_the_clock_change(self) -> None:
@@ -301,7 +303,7 @@ class Recording(CommandCase):
     def test_a_return_that_is_not_fully_restocked(self) -> None:
         self.given("stock set A 600 --as-of 1h", "order sell #o A=500 --occurred-at 2h")
         self.require_approvals()
-        output = self.cli("order return #o").stdout
+        output = self.cli("order return #o --all").stdout
         self.assertRegex(output, r"^OK.*not restocked.*AVAILABLE: restocked\)\n.*\n.* 500 +100 +LIMIT_EXCEEDED\n")
         self.assert_stock(on_hand=700)
 
@@ -319,7 +321,7 @@ class Recording(CommandCase):
     # ---- warnings ----
 
     def test_cancelling_a_partly_shipped_order(self) -> None:
-        self.given("stock set A 9", "order reserve #o A=5 --confirm", "order deduct #o A=2")
+        self.given("stock set A 9", "order reserve #o A=5", "order deduct #o A=2")
         self.assertRegex(self.cli("order cancel #o").stderr, "partly shipped.*holdfast order release")
         self.assert_stock(on_hand=9)
         self.given("order sell #sold A=1", "order reserve #held A=1")

@@ -53,6 +53,7 @@ class RandomOrders(AccessCase):
                         level | {"quantity": 1} for level in draw.sample(LEVELS, draw.choice([1, 1, 6]))
                     ]
                 terms = {"reserve": [{}, {"confirm": True}], "deduct": [{}, {"reacquire": True}]}
+                terms["returnOrder"] = [{"all": True}]
                 requests.append(request | draw.choice(terms.get(kind, [{}])))
             execute(self.admin_stubs, kind, requests)
 

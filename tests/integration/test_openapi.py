@@ -20,7 +20,7 @@ from harness import seconds
 
 FIRST_STEPS = ("SetStock", "Reserve", "Deduct", "GetStock")  # that a newcomer takes
 # Needed in some requests only: unless another key is there; or because the example's goods would go to where they are.
-SOMETIMES_NEEDED = {("ListHistory", "sku"), ("Transfer", "toWarehouse"), ("ShipTransfer", "toWarehouse"), ("MarkStock", "condition")}
+SOMETIMES_NEEDED = {("ReturnOrder", "lines"), ("ListHistory", "sku"), ("Transfer", "toWarehouse"), ("ShipTransfer", "toWarehouse"), ("MarkStock", "condition")}
 
 
 def places(schema, value, path=()):
@@ -173,10 +173,10 @@ class Guide(Served):
 
     def test_only_plain_json_has_the_guards(self):
         self.post("SetStock", {"sku": "MUG", "onHand": 5, "requestId": "set"})
-        self.post("DeductNow", {"orderId": "mugs", "lines": [{"sku": "MUG", "quantity": 2}]})
+        self.post("Reserve", {"orderId": "mugs", "lines": [{"sku": "MUG", "quantity": 2}]})
         for method, body, before, after in (
-            ("ReturnOrder", {"orderId": "mugs", "lines": [], "requestId": "return"}, 3, 5),
-            ("SetStock", {"sku": "MUG", "requestId": "empty"}, 5, 0),
+            ("Deduct", {"orderId": "mugs", "lines": []}, 5, 3),
+            ("SetStock", {"sku": "MUG", "requestId": "empty"}, 3, 0),
         ):
             self.assertEqual((self.post(method, body)[0], self.on_hand("MUG")), (400, before))
             self.assertEqual((self.post(method, body, Connect_Protocol_Version="1")[0], self.on_hand("MUG")), (200, after))

@@ -136,7 +136,7 @@ class AtVersion1(Upgrade, harness.TestCase):
         self.addCleanup(shop.close)
         for method, request in (("SetStock", set_stock("mug", 5)), ("Reserve", reserve("order", ("mug", 2))), ("Deduct", deduct("order"))):
             self.assertEqual(shop.call(method, request).verdict, ledger_pb2.OK)
-        give_back = ledger_pb2.ReturnOrderRequest(order_id="order", request_id="back")
+        give_back = ledger_pb2.ReturnOrderRequest(order_id="order", request_id="back", all=True)
         with self.assertRaises(grpc.RpcError) as refused:
             shop.call("ReturnOrder", give_back)
         self.assertEqual(refused.exception.code(), grpc.StatusCode.FAILED_PRECONDITION, refused.exception.details())
@@ -205,7 +205,7 @@ class AtVersion3(Upgrade, harness.TestCase):
             ("MarkStock", pb.MarkStockRequest(sku="vase", quantity=2, condition=pb.DAMAGED)),
             ("MarkStock", pb.MarkStockRequest(sku="vase", quantity=1, from_condition=pb.DAMAGED, discard=True)),
             ("DeductNow", pb.DeductNowRequest(order_id="sold", lines=vases(1))),
-            ("ReturnOrder", pb.ReturnOrderRequest(order_id="sold", condition=pb.INSPECTION)),
+            ("ReturnOrder", pb.ReturnOrderRequest(order_id="sold", all=True, condition=pb.INSPECTION)),
             ("ShipTransfer", pb.ShipTransferRequest(transfer_id="truck", lines=vases(3), to_warehouse=2)),
             ("ReceiveTransfer", pb.ReceiveTransferRequest(transfer_id="truck", lines=vases(1), condition=pb.DAMAGED)),
             ("CancelTransfer", pb.CancelTransferRequest(transfer_id="truck", lost=True)),

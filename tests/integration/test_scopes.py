@@ -154,14 +154,14 @@ class Scopes(AccessCase):
     def test_a_sale_cannot_be_made_to_vanish(self) -> None:
         till = self.user("sell")
         order_id = self.sell(till, 600)
-        self.assertEqual(till("ReturnOrder", order_id=order_id, discard=True).verdict, api.LIMIT_EXCEEDED)
+        self.assertEqual(till("ReturnOrder", order_id=order_id, all=True, discard=True).verdict, api.LIMIT_EXCEEDED)
         self.assertEqual(till("Cancel", order_id=order_id, occurred_at=ago(2)).verdict, OK)
         self.assertEqual(self.stock().on_hand, 600)
 
     def test_a_late_damaged_return_marks_at_most_the_allowance(self) -> None:
         till = self.user("sell")
         order_id = self.sell(till, 600, occurred_at=ago(3))
-        result = till("ReturnOrder", order_id=order_id, condition=api.DAMAGED, occurred_at=ago(2))
+        result = till("ReturnOrder", order_id=order_id, all=True, condition=api.DAMAGED, occurred_at=ago(2))
         self.assertEqual((result.verdict, self.stock().damaged), (OK, 100))
 
     def test_an_undo_withdraws_the_pending_rows_of_its_import(self) -> None:
@@ -204,9 +204,13 @@ class Scopes(AccessCase):
     def test_a_return_to_another_warehouse(self) -> None:
         till = self.user("sell")
         order_id = self.sell(till, 600)
-        self.assertIn("77 is unknown", self.assert_denied(till, "ReturnOrder", order_id=order_id, destination=77))
-        self.assert_denied(self.user("sell@2"), "ReturnOrder", order_id=order_id, destination=2)
-        self.assertEqual(self.user("read", "sell@2")("ReturnOrder", order_id=order_id, destination=2).verdict, OK)
+        self.assertIn(
+            "77 is unknown", self.assert_denied(till, "ReturnOrder", order_id=order_id, all=True, destination=77)
+        )
+        self.assert_denied(self.user("sell@2"), "ReturnOrder", order_id=order_id, all=True, destination=2)
+        self.assertEqual(
+            self.user("read", "sell@2")("ReturnOrder", order_id=order_id, all=True, destination=2).verdict, OK
+        )
         self.assertEqual(self.stock(2).on_hand, 1200)
 
     def test_an_edit_needs_the_whole_order_but_a_deduction_does_not(self) -> None:

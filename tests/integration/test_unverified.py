@@ -85,7 +85,7 @@ class Unverified(FeedCase):
         self.stock_two_lots()
         self.do("stock set A 0 --warehouse 2", "order sell o A=10")
         self.assertNotIn("unverified", self.do("lot block A L2"))
-        self.assertIn("warehouse 2 has 10 sellable", self.do("order return o --to 2", "lot trace A L2"))
+        self.assertIn("warehouse 2 has 10 sellable", self.do("order return o --all --to 2", "lot trace A L2"))
 
     def test_scans_leave_nothing_to_check(self):
         self.stock_two_lots(-3)

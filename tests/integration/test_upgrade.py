@@ -105,7 +105,7 @@ class Upgrade(harness.TestCase):
             node.kill()
         for node in cluster.nodes:
             node.start()
-        request = ledger_pb2.ReturnOrderRequest(order_id="o", request_id="r")
+        request = ledger_pb2.ReturnOrderRequest(order_id="o", request_id="r", all=True)
         refused = set()
 
         def answer():

@@ -226,6 +226,10 @@ static void make_world(struct generator *g, struct sequence *sequence, uint64_t 
         generator_make_second(g, sequence, commands);
         return;
     }
+    if (seed % 100 == 27) {
+        generator_make_returns(g, sequence, commands);
+        return;
+    }
     if (seed % 10 == 4) {
         generator_make_late(g, sequence, commands, seed % 40 == 34, true);
         return;

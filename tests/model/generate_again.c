@@ -188,6 +188,7 @@ static const struct ledger_command *some_batch(struct generator *g)
     uint32_t number = below(g, g->shape.requests);
     batch.request_id = generator_text(g, "b", number);
     batch.resent = chance(g, 300);
+    batch.lasting_id = g->authenticates && number % 3 == 0;
     batch.authenticated = g->authenticates && count > 1;
     batch.actor = batch.authenticated ? generator_text(g, "actor", count) : batch.actor;
     batch.requested_at_ms = chance(g, 100) ? generator_requested_at(g) : 0;

@@ -521,6 +521,8 @@ void generator_fresh_command(struct generator *g, struct ledger_command *command
         uint32_t number = below(g, g->shape.requests);
         command->request_id = generator_text(g, "r", number);
         command->resent = chance(g, 400);
+        command->lasting_id = command->kind == LEDGER_RETURN_ORDER && number % 2 == 0 &&
+                              (g->authenticates || number % 8 == 0);
     }
     if (chance(g, 150)) {
         command->requested_at_ms = generator_requested_at(g);

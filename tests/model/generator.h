@@ -170,6 +170,10 @@ void generator_make_campaign(struct generator *g, struct sequence *sequence);
 void generator_add_lots(struct generator *g, struct sequence *sequence, bool has_many_levels,
                         bool is_for_model);
 
+/* ---- generate_returns.c ---- */
+
+void generator_make_returns(struct generator *g, struct sequence *sequence, uint32_t commands);
+
 /* ---- generate_second.c ---- */
 
 /* Changes of stocks that need a second person. */

@@ -8,7 +8,7 @@ model_lib = static_library('model', model_sources, include_directories: '../lib'
   dependencies: [ledger_dep, math])
 model_dep = declare_dependency(link_with: model_lib, include_directories: '.', dependencies: [ledger_dep, math])
 
-model_run_lib = static_library('model_run', 'generate.c', 'generate_again.c', 'generate_allocation.c', 'generate_commands.c', 'generate_items.c', 'generate_late.c', 'generate_lots.c', 'generate_second.c', 'generate_short.c', 'generate_signed.c', 'generate_users.c', 'generate_wide.c', 'journal.c', 'script.c', 'sequence.c', 'shrink.c', 'side_by_side.c',
+model_run_lib = static_library('model_run', 'generate.c', 'generate_again.c', 'generate_allocation.c', 'generate_commands.c', 'generate_items.c', 'generate_late.c', 'generate_lots.c', 'generate_returns.c', 'generate_second.c', 'generate_short.c', 'generate_signed.c', 'generate_users.c', 'generate_wide.c', 'journal.c', 'script.c', 'sequence.c', 'shrink.c', 'side_by_side.c',
   dependencies: [model_dep, in_memory_dep])
 model_run_dep = declare_dependency(link_with: model_run_lib, dependencies: [model_dep, in_memory_dep])
 model_test = executable('model-test', 'model_test.c', dependencies: model_run_dep)

@@ -140,6 +140,7 @@ static void leave_out_later_fields(struct ledger_command *command, unsigned vers
         }
     }
     command->lacks_stock_role &= version >= LEDGER_VERSION_SIGNED_STOCK;
+    command->lasting_id &= version >= LEDGER_VERSION_LASTING_IDS;
 }
 
 /* ---- sending ---- */
@@ -300,6 +301,7 @@ struct reply shop_send(struct shop *shop, struct request *request)
         command.actor = command.actor.len != 0 ? command.actor : BYTES_LITERAL("clerk");
     }
     command.lacks_stock_role |= command.order_id.len != 0 && shop->plan.tills_lack_stock_role;
+    command.lasting_id = command.kind == LEDGER_RETURN_ORDER;
     leave_out_later_fields(&command, shop->story->ledger_version);
     check_form(shop, &command);
 

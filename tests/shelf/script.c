@@ -117,6 +117,7 @@ static void add_flags(struct buffer *out, const struct ledger_command *command)
         {command->dry_run, "dry-run"},
         {command->has_enabled, command->enabled ? "on" : "off"},
         {command->lacks_stock_role, "till"},
+        {command->lasting_id, "lasting"},
         {command->has_larger_adjustments_wait, "larger_adjustments_wait=1"},
         {command->has_larger_deliveries_wait, "larger_deliveries_wait=1"},
         {command->has_keep_missing_marks, "keep_missing_marks=1"},

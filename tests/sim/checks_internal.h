@@ -94,7 +94,7 @@ struct registered_view {
     uint64_t incarnation;
 };
 
-#define CHECKS_VERSIONS 8 /* programs know, at most */
+#define CHECKS_VERSIONS (LEDGER_VERSION + 2) /* programs know, at most */
 
 /* A directory, and what the program knew that made it. */
 struct made_directory {

@@ -362,6 +362,7 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     }
     if (plan->has_erp) {
         shelf_add_options(command, random, origin);
+        command->lasting_id = command->kind == LEDGER_RETURN_ORDER && origin->total % 2 == 0;
     }
     if (plan->has_flash_sale) {
         flash_sale_add_options(request, place, random, origin);

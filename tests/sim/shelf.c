@@ -324,5 +324,8 @@ enum stat shelf_stat(const struct ledger_command *command)
     if (command->as_of_ms != 0) {
         return STAT_OBSERVATIONS;
     }
-    return command->occurred_at_ms != 0 ? STAT_LATE_MOVEMENTS : STAT_COUNT;
+    if (command->occurred_at_ms != 0) {
+        return STAT_LATE_MOVEMENTS;
+    }
+    return command->lasting_id ? STAT_LASTING_RETURNS : STAT_COUNT;
 }

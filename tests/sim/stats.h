@@ -27,6 +27,7 @@
     X(LOSSES, "transfers lost", false)                                                             \
     X(FORCED, "forced commands", false)                                                            \
     X(TILL_RETURNS, "returns without the role stock", false)                                       \
+    X(LASTING_RETURNS, "returns with a lasting id", false)                                         \
     X(LATE_RELEASES, "releases with occurred_at", false)                                           \
     X(ORDERS_UNTIL, "observations with orders_until", false)                                       \
     X(NEGATIVE_FIGURES, "negative net figures", false)                                             \

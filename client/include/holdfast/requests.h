@@ -78,8 +78,8 @@ typedef struct hf_command {
     hf_command_kind kind;
     /* For order commands. Transfers and counts also use `lines`. */
     const char *order_id;
-    /* Deduct, Release: omit to select all units that are still held. ReturnOrder: omit to select
-     * all sold units. */
+    /* Deduct, Release: omit to select all units that are still held. ReturnOrder: omit only with
+     * hf_request.all. */
     const hf_line *lines;
     size_t line_count;
     /* Reserve, Extend: the minimum duration of the hold, from now. For Reserve, 0 means default_ttl
@@ -228,6 +228,7 @@ typedef enum hf_v1_unverified_stock_reason {
  *
  *     hf_request request = HF_REQUEST(HF_RETURN_ORDER);
  *     request.command.order_id = "order-17";
+ *     request.all = true;
  *     request.hold_again = "order-17-second-try";
  *     hf_verdict verdict = hf_call_request(client, &request, NULL, NULL); */
 typedef struct hf_request {

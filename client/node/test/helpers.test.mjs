@@ -76,6 +76,7 @@ test("explicit forms select some lines or all", async (context) => {
   assertOk(await client.deductAll({ orderId }));
   assertOk(await client.returnOrderLines({ orderId, lines: lines(1) }));
   await expectStock(6n, 0n);
+  await assert.rejects(client.returnOrder({ orderId, lines: undefined }), { kind: "invalid", message: /set `all`/ });
   assertOk(await client.returnOrderAll({ orderId }));
   await expectStock(10n, 0n);
 });

@@ -90,6 +90,8 @@ def test_explicit_forms(ledger: Client) -> None:
     assert ledger.deduct_all(order_id="order").ok
     assert ledger.return_order_lines(order_id="order", lines=lines(1)).ok
     assert stock() == (6, 0)
+    with pytest.raises(holdfast.Invalid, match="set `all`"):
+        ledger.return_order(order_id="order", lines=None)
     assert ledger.return_order_all(order_id="order").ok
     assert stock() == (10, 0)
 

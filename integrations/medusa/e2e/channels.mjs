@@ -214,7 +214,7 @@ export const CHANNEL_CASES = {
       await api.ship(order, await api.fulfill(order, 2), 2);
       await waitForStock(context, product.sku, [3, 0]);
       if (returned > 0) {
-        holdfast.command("order", "return", orderId);
+        holdfast.command("order", "return", orderId, "--all");
       }
       sql(`alter table return add constraint refuse check (order_id <> '${order.id}' or status <> 'received')`);
       await assert.rejects(api.receiveReturn(order, 2));

@@ -14,7 +14,7 @@
 /* The newest ledger version that this program supports, and the version of a new ledger. The
  * version defines the meaning of commands. Only a command in the log raises it, once every node
  * supports the new version. */
-#define LEDGER_VERSION       6
+#define LEDGER_VERSION       7
 #define LEDGER_VERSION_FIRST 1
 
 /* The ledger version that added observations, stock conditions and `available` in history rows. */

@@ -178,6 +178,12 @@ static void refund(struct shop *shop, struct episode *order)
 {
     int64_t units = chance(order, 30) ? draw(order, 1, order->units) : 0;
     bool cancels = units == 0 && order->sold_units == 0 && chance(order, 50);
+    if (units == 0 && order->sold_units != 0 && order->reports_finished == order->reports_made &&
+        shop_has_version(shop, 7)) {
+        /* A clerk first cancels the partly shipped order. Unless the ledger refuses that, it
+         * restocks units that are not on the shelf. */
+        (void)ask(shop, order_request(LEDGER_CANCEL, order, 0));
+    }
     order->units -= units != 0 ? units : order->units;
     story_note(shop->story, "%s is refunded; units still expected: %" PRId64, order->id,
                order->units);

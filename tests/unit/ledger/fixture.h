@@ -62,6 +62,7 @@
  *                                   were needed
  *   availability SKU             => OP:BEFORE>AFTER..., with ! if it crossed zero and (off) if the
  *                                   warehouse was disabled
+ *   origins SKU                  => unknown|warehouse|outside..., for each TRANSFER_IN row
  *   closed TRANSFER              => closed SKU=SHIPPED:RECEIVED/LOST..., or absent
  *   due                          => next due, from now, in ms, or never
  *   count KIND                   => how many records of that kind letter
@@ -78,7 +79,7 @@
  * as-of=DURATION occurred=DURATION (from now) net-confirmed net-unsellable import=ID
  * net-backordered orders-until=DURATION damaged=N inspection=N (set)
  * dry-run continue=SKU (undo), prefix=TEXT in=WAREHOUSE (complete IMPORT)
- * till (the caller lacks the role stock)
+ * till (the caller lacks the role stock), lasting (the id is kept for order_retention)
  * into=WAREHOUSE as=CONDITION discard (receive and return)
  *
  * Commands that need a request id get a fresh one unless they say id= or no-id; adjust has the

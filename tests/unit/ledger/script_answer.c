@@ -368,6 +368,17 @@ static void ask_history(struct fixture *fixture, struct words *words, level_hist
         level_history_list(fixture->ledger, sku, warehouse, TEXT(""), add_row, answer, &error));
 }
 
+static bool add_origin(void *context, const struct history_record *row, struct bytes cursor)
+{
+    static const char *const names[] = {"unknown", "warehouse", "outside"};
+    struct text *answer = context;
+    (void)cursor;
+    if (row->op == HISTORY_TRANSFER_IN || row->origin != ORIGIN_UNKNOWN) {
+        text_add(answer, "%s%s", answer->len > 0 ? " " : "", names[row->origin]);
+    }
+    return true;
+}
+
 static bool add_lot_row(void *context, const struct history_record *row, struct bytes cursor)
 {
     struct text *answer = context;
@@ -492,6 +503,8 @@ bool script_ask(struct fixture *fixture, const char *verb, struct words *words, 
         ask_expiry(fixture, words, answer);
     } else if (strcmp(verb, "history") == 0) {
         ask_history(fixture, words, add_history_row, answer);
+    } else if (strcmp(verb, "origins") == 0) {
+        ask_history(fixture, words, add_origin, answer);
     } else if (strcmp(verb, "lot-history") == 0) {
         ask_history(fixture, words, add_lot_row, answer);
     } else if (strcmp(verb, "lots") == 0) {
