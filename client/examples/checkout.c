@@ -119,37 +119,17 @@ static hf_verdict give_up(hf_client *client, const char *order_id)
 
 /* The two request ids under which a refund may have been booked. late_id is used only if the ledger
  * refuses request_id as too old. */
-struct refund {
-    char request_id[ID_BYTES];
-    char late_id[ID_BYTES];
-    bool is_in_history;
-};
-
-/* Visits one history row. Returns false, which stops the iteration, once the refund is found. */
-static bool look_for_refund(void *user, const hf_v1_history_row *row)
-{
-    struct refund *refund = user;
-    refund->is_in_history = strcmp(row->request_id, refund->request_id) == 0 ||
-                            strcmp(row->request_id, refund->late_id) == 0;
-    return !refund->is_in_history;
-}
-
 /* Handles a payment provider's refund event by returning its lines to stock. The lines are returned
  * only once, even if the event arrives late or several times. A real service would verify the
  * provider's signature first. */
 static hf_verdict restock(hf_client *client, json_t *event)
 {
     const char *id;
-    json_int_t created;
+    char request_id[ID_BYTES];
     hf_request request = HF_REQUEST(HF_RETURN_ORDER);
-    struct refund refund = {0};
-    /* The event needs an id and a creation time in Unix seconds. The request ids are derived from
-     * the event's id, so every delivery of the event uses the same ones. */
-    if (json_unpack(event, "{s:s, s:I, s:s}", "id", &id, "created", &created, "order_id",
-                    &request.command.order_id) != 0 ||
-        id[0] == '\0' || created <= 0 || created > INT64_MAX / 1000 ||
-        snprintf(refund.request_id, ID_BYTES, "refund:%s", id) >= ID_BYTES ||
-        snprintf(refund.late_id, ID_BYTES, "late-refund:%s", id) >= ID_BYTES) {
+    /* The request id is derived from the event's id, so every delivery uses the same one. */
+    if (json_unpack(event, "{s:s, s:s}", "id", &id, "order_id", &request.command.order_id) != 0 ||
+        id[0] == '\0' || snprintf(request_id, ID_BYTES, "refund:%s", id) >= ID_BYTES) {
         return HF_INVALID_ARGUMENT;
     }
     const char *restocks;
@@ -158,27 +138,8 @@ static hf_verdict restock(hf_client *client, json_t *event)
         return HF_OK; /* the shop made this refund for units that are already back in stock */
     }
     hf_line lines[MAX_LINES];
-    /* If the lines are invalid, the count is 0. hf_call_lines refuses that count, so an invalid
-     * event cannot return the whole order by accident. */
-    size_t count = parse_lines(event, lines);
-    request.command.request_id = refund.request_id;
-    request.command.requested_at_ms = created * 1000;
-    hf_verdict verdict = hf_call_lines(client, &request, lines, count, NULL, NULL);
-    if (verdict != HF_REQUEST_EXPIRED) {
-        return verdict;
-    }
-
-    /* The ledger remembers request ids only for a limited time, and this event is older. Search the
-     * order's history to find out whether the refund was already booked. */
-    hf_v1_list_history_request history = {.size = sizeof history,
-                                          .order_id = request.command.order_id};
-    verdict = hf_v1_list_history_iter(client, &history, NULL, look_for_refund, &refund);
-    if (!hf_ok(verdict) || refund.is_in_history) {
-        return verdict;
-    }
-    /* The ledger has recorded the refusal under the first id, so this attempt needs a new id. */
-    request.command.request_id = refund.late_id;
-    request.command.requested_at_ms = 0; /* 0 means now */
+    size_t count = parse_lines(event, lines); /* 0 if they are invalid, which is refused */
+    request.command.request_id = request_id;
     return hf_call_lines(client, &request, lines, count, NULL, NULL);
 }
 

@@ -176,7 +176,8 @@ def invalid_requests_change_nothing(shop: Shop) -> None:
     for body in ("{", "[]", {}, {"lines": []}, {"lines": lines("BOWL", -1)}):
         shop.expect_status(400, "PUT", "/orders/invalid", body)
     complete = event("evt-invalid", order, lines("BOWL", 1))
-    incomplete = [{name: value for name, value in complete.items() if name != left_out} for left_out in complete]
+    needed = ("id", "order_id", "lines")
+    incomplete = [{name: value for name, value in complete.items() if name != left_out} for left_out in needed]
     for body in ("{", *incomplete, {**complete, "lines": []}, {**complete, "lines": None}, {**complete, "id": ""}):
         shop.expect_status(400, "POST", "/webhooks/refund", body)
     shop.expect_stock("BOWL", 6)
@@ -220,24 +221,16 @@ def a_refund_that_is_repeated_after_days_restocks_once(shop: Shop) -> None:
     sale = pb.DeductNowRequest(order_id="forks", lines=[line("FORK", 5)])
     shop.test.assertEqual(shop.ledger.call("DeductNow", sale).verdict, pb.OK)
 
-    def refund(request_id: str, quantity: int, **fields: object) -> int:
-        request = pb.ReturnOrderRequest(order_id="forks", lines=[line("FORK", quantity)], **fields)
-        request.request_id = request_id
-        return int(shop.ledger.call("ReturnOrder", request).verdict)
-
     timely = event("evt-timely", "forks", lines("FORK", 1), age=LONG_AGO)
-    shop.expect(OK, "POST", "/webhooks/refund", timely)
-    # This one was already late at its first delivery.
-    late = event("evt-delayed", "forks", lines("FORK", 1), age=2 * LONG_AGO)
-    shop.test.assertEqual(refund("late-refund:evt-delayed", 1), pb.OK)
+    late = event("evt-delayed", "forks", lines("FORK", 1), age=2 * LONG_AGO)  # late at its first delivery
+    for body in (timely, late):
+        shop.expect(OK, "POST", "/webhooks/refund", body)
     shop.expect_stock("FORK", 7)
+    probe = pb.AdjustStockRequest(sku="no such SKU", change=1, reason="PROBE", request_id="probe")
+    shop.test.assertEqual(shop.ledger.call("AdjustStock", probe).verdict, pb.SKU_NOT_FOUND)
 
     shop.catch_up()
-
-    def is_purged(request_id: str) -> bool:
-        return refund(request_id, 2, requested_at={"seconds": timely["created"]}) == pb.REQUEST_EXPIRED
-
-    wait_until(lambda: is_purged("refund:evt-timely") and is_purged("late-refund:evt-delayed"), "ids are purged", 30)
+    wait_until(lambda: not shop.ledger.call("AdjustStock", probe).replayed, "other request ids are purged", 30)
     for body in (timely, late, timely, late):
         shop.expect(OK, "POST", "/webhooks/refund", body)
     shop.expect_stock("FORK", 7)

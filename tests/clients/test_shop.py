@@ -381,6 +381,15 @@ class WholeSale(harness.TestCase):
         self.try_to_ship("enlarged")
         self.assertEqual((self.approve("enlarged"), self.shop.status("enlarged")), (409, "in review"))
 
+    def test_a_cancellation_keeps_the_part_that_staff_have_shipped(self):
+        self.buy("part", SOCKS=2, LACES=1)
+        self.call("Confirm", pb.ConfirmRequest(order_id="part"))
+        self.call("Deduct", pb.DeductRequest(order_id="part", lines=self.lines_of("part", "LACES")))
+        self.cancel("part", "in review")
+        self.assertEqual(self.state("part"), pb.Order.DEDUCTED)
+        self.call("ReturnOrder", pb.ReturnOrderRequest(order_id="part", all=True))
+        self.cancel("part", "cancelled")
+
     def test_whole_sale(self):
         self.before_the_sale()
         self.open_the_sale()

@@ -196,6 +196,12 @@ class Story:
         if order := self.pick([order for order in self.events if self.shop.status(order) == REVIEW]):
             self.end_review(order)
 
+    def is_kept_as_partly_shipped(self, order):
+        """In a shop that deducts at payment, the ledger cannot tell staff's partial sale from a shipment."""
+        held = self.in_ledger(order)
+        is_rest_released = held.HasField("confirmed_at") and any(each.released for each in held.lines)
+        return not self.shop.deducts_at_dispatch and self.shop.status(order) == REVIEW and is_rest_released
+
     def end_review(self, order):
         """Staff follow "End a review" in the guide. Returns the status that the order should then have."""
         if order in self.events and self.random.random() < 0.7:
@@ -208,6 +214,9 @@ class Story:
         if not self.sent[order]:
             self.seen["review: cancel"] += 1
             self.shop.cancel(order)
+            if self.is_kept_as_partly_shipped(order):  # its units have not left, so staff return them
+                assert self.send("ReturnOrder", order_id=order, all=True).verdict == pb.OK
+                self.shop.cancel(order)
             return REFUND if order in self.events else CLOSED
         self.send("Release", order_id=order)
         for sku, quantity in (self.units(order, with_open=False) - self.sent[order]).items():
@@ -383,6 +392,7 @@ class Story:
             self.require(self.shop.partial_refunds(order) == due, "a difference is not refunded exactly", order)
             self.seen["refunded difference"] += len(due)
             if status != SHIPPED:
+                self.send("Release", order_id=order)  # staff may have confirmed it and sold a part
                 assert self.send("Cancel", order_id=order).verdict == pb.OK
         for sku, units in self.shelves.items():
             stock = self.ledger.call("GetStock", get_stock(sku)).stock

@@ -309,6 +309,16 @@ class AtPayment(BothCheckouts, harness.TestCase):
         self.assert_dispatch("tea", True, "shipped")
         self.assertIn("If you use lots at all", (pages.SOURCES / "docs/guides/checkout.md").read_text())
 
+    def test_cancelling_keeps_the_part_that_staff_have_shipped(self):
+        self.stock(MUG=5)
+        self.shop.begin_checkout("mugs", {"MUG": 5})
+        self.ledger.confirm(order_id="mugs").raise_for_verdict()
+        self.ledger.deduct_lines(order_id="mugs", lines=lines(MUG=2)).raise_for_verdict()
+        for _ in range(2):
+            self.assertEqual((self.shop.cancel("mugs"), self.available("MUG")), ("review", 3))
+        self.ledger.return_order_all(order_id="mugs").raise_for_verdict()
+        self.assertEqual((self.shop.cancel("mugs"), self.available("MUG")), ("closed", 5))
+
     def test_cancelling_restocks_a_missing_unit(self):
         self.stock(MUG=1)
         self.buy("missing", {"MUG": 1})

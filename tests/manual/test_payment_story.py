@@ -106,7 +106,7 @@ class Bugs(Case):
         self.check({"resuming leaves an order unfinished"}, Guide, AT_PAYMENT, ("IDLE = (", "IDLE = ('refund', "))
 
     def test_a_refund_without_a_cancel(self):
-        edit = ("self.ledger.cancel(order_id=order.id).raise_for_verdict()", "pass")
+        edit = ("self.ledger.cancel(order_id=order.id)", "pb.CommandResult(verdict=Verdict.OK)")
         self.check({"a refunded order keeps stock"}, Guide, AT_PAYMENT, edit)
 
     def test_a_webhook_that_ignores_the_stored_result(self):

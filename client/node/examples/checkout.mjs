@@ -29,18 +29,8 @@ async function sell(orderId) {
 }
 
 /** Returns the refunded lines to stock once, however often and however late the event is delivered. */
-async function restock({ id, created, order_id: orderId, lines }) {
-  const [requestId, lateId] = [`refund:${id}`, `late-refund:${id}`];
-  let result = await ledger.returnOrderLines({ orderId, lines, requestId, requestedAt: new Date(created * 1000) });
-  if (result.verdict === "REQUEST_EXPIRED") {
-    // The event is too old for its request id to detect a duplicate, but the order's history still can.
-    for await (const row of ledger.listHistoryIter({ orderId })) {
-      if (row.requestId === requestId || row.requestId === lateId) return;
-    }
-    // The first id now stands for the refusal, so the late attempt needs its own.
-    result = await ledger.returnOrderLines({ orderId, lines, requestId: lateId });
-  }
-  assertOk(result);
+async function restock({ id, order_id: orderId, lines }) {
+  assertOk(await ledger.returnOrderLines({ orderId, lines, requestId: `refund:${id}` }));
 }
 
 const app = express().use(express.json());
@@ -70,8 +60,8 @@ app.post("/orders/:id/cancel", async (request, response) => {
 // A real service verifies the provider's signature first.
 app.post("/webhooks/refund", async (request, response) => {
   const event = request.body ?? {};
-  if (typeof event.id !== "string" || event.id === "" || !Number.isInteger(event.created) || event.created <= 0) {
-    response.status(400).json({ error: "the event needs an id, and its Unix time in created" });
+  if (typeof event.id !== "string" || event.id === "") {
+    response.status(400).json({ error: "the event needs an id" });
     return;
   }
   // The shop sets this metadata if it refunds units that are already back in stock.

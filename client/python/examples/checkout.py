@@ -49,17 +49,9 @@ def sell(ledger: holdfast.Client, order_id: str) -> str:
     return "review"
 
 
-def restock(ledger: holdfast.Client, event_id: str, created: datetime.datetime, order_id: str, lines: list[dict[str, Any]]) -> None:
+def restock(ledger: holdfast.Client, event_id: str, order_id: str, lines: list[dict[str, Any]]) -> None:
     """Returns the refunded lines to stock once, however often and however late the event is delivered."""
-    request_id, late_id = f"refund:{event_id}", f"late-refund:{event_id}"
-    result = ledger.return_order_lines(order_id=order_id, lines=lines, request_id=request_id, requested_at=created)
-    if result.verdict == Verdict.REQUEST_EXPIRED:
-        # The event is too old for its request id to detect a duplicate, but the order's history still can.
-        if any(row.request_id in (request_id, late_id) for row in ledger.list_history_iter(order_id=order_id)):
-            return
-        # The first id now stands for the refusal, so the late attempt needs its own.
-        result = ledger.return_order_lines(order_id=order_id, lines=lines, request_id=late_id)
-    result.raise_for_verdict()
+    ledger.return_order_lines(order_id=order_id, lines=lines, request_id=f"refund:{event_id}").raise_for_verdict()
 
 
 def create_app(ledger: holdfast.Client) -> flask.Flask:
@@ -92,11 +84,7 @@ def create_app(ledger: holdfast.Client) -> flask.Flask:
         metadata = event.get("metadata") if isinstance(event, dict) else None
         if isinstance(metadata, dict) and metadata.get("restock") == "no":
             return OK  # the shop made this refund for units that are already back in stock
-        try:
-            created = datetime.datetime.fromtimestamp(field("created", int), datetime.timezone.utc)
-        except (ValueError, OverflowError, OSError):
-            flask.abort(400, "created is not a Unix time in seconds")
-        restock(ledger, field("id", str), created, field("order_id", str), field("lines", list))
+        restock(ledger, field("id", str), field("order_id", str), field("lines", list))
         return OK
 
     @app.errorhandler(holdfast.VerdictError)

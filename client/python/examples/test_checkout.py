@@ -1,7 +1,5 @@
 """Tests checkout.py against a real node. Run it with `pytest`; the fixture `holdfast_client` comes with the package."""
 
-import time
-
 from checkout import create_app
 
 import holdfast
@@ -13,7 +11,7 @@ def test_a_repeated_refund_restocks_once(holdfast_client: holdfast.Client) -> No
     assert shop.put("/orders/order-1", json={"lines": [{"sku": "TEAPOT", "quantity": 3}]}).status_code == 200
     assert shop.post("/orders/order-1/pay").status_code == 200
 
-    event = {"id": "evt_1", "created": int(time.time()), "order_id": "order-1", "lines": [{"sku": "TEAPOT", "quantity": 1}]}
+    event = {"id": "evt_1", "order_id": "order-1", "lines": [{"sku": "TEAPOT", "quantity": 1}]}
     for _ in range(2):
         assert shop.post("/webhooks/refund", json=event).status_code == 200
 

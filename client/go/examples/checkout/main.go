@@ -22,7 +22,6 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	holdfast "holdfast/client/go"
 	"holdfast/client/go/holdfastv1"
@@ -41,7 +40,6 @@ type cart struct {
 // refundEvent is what the payment provider sends. A real service verifies its signature first.
 type refundEvent struct {
 	ID       string             `json:"id"`
-	Created  int64              `json:"created"` // Unix time
 	OrderID  string             `json:"order_id"`
 	Lines    []*holdfastv1.Line `json:"lines"`
 	Metadata map[string]any     `json:"metadata"`
@@ -132,37 +130,14 @@ func (s shop) refund(ctx context.Context, body io.Reader) error {
 	if err := decode(body, &event); err != nil {
 		return err
 	}
-	if event.ID == "" || event.Created <= 0 {
-		return fmt.Errorf("%w: the event needs id and created", errBadRequest)
+	if event.ID == "" {
+		return fmt.Errorf("%w: the event needs an id", errBadRequest)
 	}
 	if event.Metadata["restock"] == "no" {
 		return nil // the shop made this refund for units that are already back in stock
 	}
-	id, lateID := "refund:"+event.ID, "late-refund:"+event.ID
-	request := &holdfastv1.ReturnOrderRequest{
-		OrderId:     event.OrderID,
-		Lines:       event.Lines,
-		RequestId:   id,
-		RequestedAt: &timestamppb.Timestamp{Seconds: event.Created},
-	}
+	request := &holdfastv1.ReturnOrderRequest{OrderId: event.OrderID, Lines: event.Lines, RequestId: "refund:" + event.ID}
 	_, err := holdfast.Check(s.ledger.ReturnOrderLines(ctx, request))
-	if holdfast.VerdictOf(err) != holdfastv1.Verdict_REQUEST_EXPIRED {
-		return err
-	}
-
-	// The event is too old for its request id to detect a duplicate, but the order's history still can.
-	rows := s.ledger.ListHistoryIter(ctx, &holdfastv1.ListHistoryRequest{OrderId: event.OrderID})
-	for rows.Next() {
-		if applied := rows.Item().RequestId; applied == id || applied == lateID {
-			return nil
-		}
-	}
-	if rows.Err() != nil {
-		return rows.Err()
-	}
-	// The first id now stands for the refusal, so the late attempt needs its own.
-	request.RequestId, request.RequestedAt = lateID, nil
-	_, err = holdfast.Check(s.ledger.ReturnOrderLines(ctx, request))
 	return err
 }
 

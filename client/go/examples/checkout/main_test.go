@@ -2,12 +2,10 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 
 	holdfast "holdfast/client/go"
 	"holdfast/client/go/holdfasttest"
@@ -28,7 +26,7 @@ func TestARepeatedRefundRestocksOnce(t *testing.T) {
 	}
 	send("PUT", "/orders/order-1", `{"lines": [{"sku": "TEAPOT", "quantity": 3}]}`)
 	send("POST", "/orders/order-1/pay", "")
-	event := fmt.Sprintf(`{"id": "evt_1", "created": %d, "order_id": "order-1", "lines": [{"sku": "TEAPOT", "quantity": 1}]}`, time.Now().Unix())
+	event := `{"id": "evt_1", "order_id": "order-1", "lines": [{"sku": "TEAPOT", "quantity": 1}]}`
 	send("POST", "/webhooks/refund", event)
 	send("POST", "/webhooks/refund", event)
 	if stock := send("GET", "/stock/TEAPOT", ""); !strings.Contains(stock, `"available":8,`) {

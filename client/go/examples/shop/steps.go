@@ -143,8 +143,28 @@ func (s *shop) release(ctx context.Context, o *order) (status, error) {
 
 // restock needs no RequestedAt: the shop never revives a cancelled order, so a repeat is harmless at any time.
 func (s *shop) restock(ctx context.Context, o *order) (status, error) {
+	if o.PartlyShipped {
+		return s.releaseRest(ctx, o)
+	}
 	_, err := holdfast.Check(s.ledger.Cancel(ctx, &pb.CancelRequest{OrderId: o.ID, RequestId: "cancel-" + o.ID}))
+	if holdfast.VerdictOf(err) == pb.Verdict_ORDER_CONFLICT {
+		o.PartlyShipped = true // stored first, because a Cancel after the Release would restock the shipped units
+		return cancelling, nil
+	}
 	return statusWithoutStock(o), err
+}
+
+// releaseRest leaves a partly shipped order to a person, unless its units have come back.
+func (s *shop) releaseRest(ctx context.Context, o *order) (status, error) {
+	result, err := s.ledger.ReleaseAll(ctx, &pb.ReleaseRequest{OrderId: o.ID})
+	if err != nil {
+		return "", err
+	}
+	if result.OrderState == pb.Order_RETURNED {
+		return statusWithoutStock(o), nil
+	}
+	o.Problem = "staff have shipped a part of the order, and the rest was released"
+	return inReview, nil
 }
 
 func statusWithoutStock(o *order) status {

@@ -51,7 +51,6 @@ public final class Checkout implements HttpHandler {
     /** What the payment provider sends. A real service verifies its signature first. */
     private static final class RefundEvent {
         String id;
-        long created; // Unix time
         String orderId;
         List<Item> lines;
         Map<String, Object> metadata;
@@ -113,11 +112,10 @@ public final class Checkout implements HttpHandler {
         } else if (route.equals("POST /webhooks/refund")) {
             RefundEvent event = read(exchange, RefundEvent.class);
             require(event.id != null && !event.id.isEmpty(), "id");
-            require(event.created > 0, "created");
             require(event.orderId != null, "order_id");
             // The shop sets this metadata if it refunds units that are already back in stock.
             if (event.metadata == null || !"no".equals(event.metadata.get("restock"))) {
-                shop.refund(event.id, event.created, event.orderId, lines(event.lines));
+                shop.refund(event.id, event.orderId, lines(event.lines));
             }
         } else {
             respond(exchange, 404, Map.of("error", "no such path"));

@@ -1,16 +1,12 @@
 import static holdfast.client.Verdicts.check;
 
 import com.google.protobuf.Duration;
-import com.google.protobuf.Timestamp;
 
 import holdfast.client.LedgerClient;
-import holdfast.v1.CommandResult;
 import holdfast.v1.DeductRequest;
 import holdfast.v1.GetOrderRequest;
 import holdfast.v1.GetStockRequest;
-import holdfast.v1.HistoryRow;
 import holdfast.v1.Line;
-import holdfast.v1.ListHistoryRequest;
 import holdfast.v1.Order;
 import holdfast.v1.ReleaseRequest;
 import holdfast.v1.ReserveRequest;
@@ -73,30 +69,9 @@ final class Shop {
     }
 
     /** Returns the lines to stock once, however often and however late the event is delivered. */
-    void refund(String eventId, long createdSeconds, String orderId, List<Line> lines) {
-        String id = "refund:" + eventId;
-        String lateId = "late-refund:" + eventId;
+    void refund(String eventId, String orderId, List<Line> lines) {
         ReturnOrderRequest.Builder request =
-                ReturnOrderRequest.newBuilder()
-                        .setOrderId(orderId)
-                        .addAllLines(lines)
-                        .setRequestId(id)
-                        .setRequestedAt(Timestamp.newBuilder().setSeconds(createdSeconds));
-        CommandResult result = ledger.returnOrderLines(request.build());
-        if (result.getVerdict() == Verdict.REQUEST_EXPIRED) {
-            // The event is too old for its request id to detect a duplicate, but the order's
-            // history still can.
-            ListHistoryRequest history =
-                    ListHistoryRequest.newBuilder().setOrderId(orderId).build();
-            for (HistoryRow row : ledger.listHistoryIter(history)) {
-                if (row.getRequestId().equals(id) || row.getRequestId().equals(lateId)) {
-                    return;
-                }
-            }
-            // The first id now stands for the refusal, so the late attempt needs its own.
-            request.setRequestId(lateId).clearRequestedAt();
-            result = ledger.returnOrderLines(request.build());
-        }
-        check(result);
+                ReturnOrderRequest.newBuilder().setOrderId(orderId).addAllLines(lines);
+        check(ledger.returnOrderLines(request.setRequestId("refund:" + eventId).build()));
     }
 }

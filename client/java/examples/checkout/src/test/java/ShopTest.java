@@ -8,7 +8,6 @@ import holdfast.v1.Line;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-import java.time.Instant;
 import java.util.List;
 
 @ExtendWith(HoldfastExtension.class)
@@ -23,9 +22,8 @@ class ShopTest {
         Shop shop = new Shop(ledger);
         shop.hold("order-1", teapots(3));
         assertEquals("sold", shop.pay("order-1"));
-        long created = Instant.now().getEpochSecond();
-        shop.refund("evt_1", created, "order-1", teapots(1));
-        shop.refund("evt_1", created, "order-1", teapots(1));
+        shop.refund("evt_1", "order-1", teapots(1));
+        shop.refund("evt_1", "order-1", teapots(1));
         assertEquals(8, shop.available("TEAPOT"));
     }
 }
