@@ -232,7 +232,7 @@ SHORTFALLS = (
         expect on_hand=3 shortfall=3
         stock adjust $ +2 --reason RECEIVE
         expect on_hand=3 shortfall=1
-        order return $-o --all
+        order return $-o $=5
         expect on_hand=7
         """,
     ),
@@ -342,7 +342,7 @@ ORDERS = (
     Story(
         "return-dated-before-its-sale",
         "stock set $ 10 --as-of 1h \n order sell $-o $=5",
-        "order return $-o --all --occurred-at 2h \n expect on_hand=5",
+        "order return $-o $=5 --occurred-at 2h \n expect on_hand=5",
     ),
     Story(
         "return-of-an-offset-sale",
@@ -351,7 +351,7 @@ ORDERS = (
         stock set $ 45 --as-of 1h
         order sell $-o $=5 --occurred-at 2h
         """,
-        "order return $-o --all \n expect on_hand=50",
+        "order return $-o $=5 \n expect on_hand=50",
     ),
 )
 

@@ -216,7 +216,7 @@ class AtVersion4(Upgrade, harness.TestCase):
     def check_old_commands(self) -> None:
         self.old("transfer", "receive", "repair")
         self.assertEqual(self.old_json("stock", "get", "vase", "--warehouse", 2)[0]["stock"]["damaged"], 2)
-        self.old("order", "return", "offline")
+        self.old("order", "return", "offline", "vase=4")
         self.assertEqual(self.old_json("stock", "get", "vase")[0]["stock"]["on_hand"], 3)
         self.assertTrue(self.old("user", "token", "add", "till").strip())
 
