@@ -2,7 +2,7 @@
 import { href } from "./address.js";
 import { el } from "./dom.js";
 import { ownWarehouses } from "./scope.js";
-import { warehouseName, warehouses } from "./warehouse_names.js";
+import { warehouseName, warehouseNumbers } from "./warehouse_names.js";
 
 /** @typedef {import('./address.js').Address} Address */
 
@@ -27,7 +27,7 @@ export function warehouseChoice({ query }, isList = false) {
   const own = ownWarehouses();
   const hasAll = own.length === 0 || (isList && own.length > 1);
   const chosen = Number(query.get("warehouse") ?? (hasAll ? 0 : own[0]));
-  const offered = own.length > 0 ? own : warehouses().map(({ warehouse }) => warehouse);
+  const offered = own.length > 0 ? own : warehouseNumbers();
   const numbers = new Set([...offered, chosen].filter(Boolean));
   return el(
     "select",
@@ -40,7 +40,7 @@ export function warehouseChoice({ query }, isList = false) {
 /** Any warehouse can be a destination, also for a scoped user. @param {Address} address */
 export function destinationChoice({ query }) {
   const chosen = Number(query.get("warehouse") ?? 0);
-  const numbers = new Set([...warehouses().map(({ warehouse }) => warehouse), chosen].filter(Boolean));
+  const numbers = new Set([...warehouseNumbers(), chosen].filter(Boolean));
   return el(
     "select",
     { name: "warehouse", "aria-label": "Destination", hidden: numbers.size === 0 },

@@ -25,5 +25,5 @@ console_files = custom_target('console_files', output: 'console_files.c', comman
     'scanning/stored_form.js', 'scanning/unsent.js',
     'tasks/sample_data.js', 'tasks/new_order.js', 'tasks/pools.js', 'tasks/quotas.js',
     'tasks/approvals.js', 'tasks/catalog.js', 'tasks/counts.js', 'tasks/imports.js', 'tasks/levels.js', 'tasks/orders.js',
-    'tasks/policies.js', 'tasks/stock.js', 'tasks/transfers.js', 'tasks/undo.js',
+    'tasks/policies.js', 'tasks/stock.js', 'tasks/transfers.js', 'tasks/undo.js', 'tasks/count_conflicts.js',
   ])

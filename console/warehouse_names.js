@@ -1,5 +1,6 @@
 // The registered warehouses, cached so that any page can show a name in place of a number. Typed names follow the rules
 // of the holdfast command.
+import { unlessDenied } from "./calls.js";
 import { COSTLY_REST_MS } from "./pacing.js";
 import { readAll } from "./paging.js";
 import { Slip } from "./forms/fields.js";
@@ -11,12 +12,22 @@ const MAX_LISTED = 10;
 const MAX_CACHED = 10000;
 const MAX_AGE_MS = 10000;
 const MAX_CHEAP = 100;
+const MAX_SEARCHED_PAGES = 10;
 
 /** @type {Map<number, Warehouse>} */
 let known = new Map();
 /** Names that several warehouses share. @type {Set<string>} */
 let shared = new Set();
 let loadedAt = -Infinity;
+/** Requests without a warehouse go to warehouse 1, so it often has stock although it is not registered. */
+let first = { hasStock: false, checkedAt: -Infinity };
+
+/** Whether the warehouse has a stock level that the user may see. @param {number} warehouse @param {AbortSignal} [signal] */
+export async function hasStock(warehouse, signal) {
+  const request = { warehouse, retiredToo: true };
+  const list = await unlessDenied(readAll("ListStock", "stocks", request, 1, signal, { maxPages: MAX_SEARCHED_PAGES }));
+  return (list?.rows.length ?? 0) > 0;
+}
 
 /** Reads the warehouses, unless the cache is recent enough. @param {number} [maxAgeMs] @param {AbortSignal} [signal] */
 export async function loadWarehouses(maxAgeMs = known.size > MAX_CHEAP ? COSTLY_REST_MS : MAX_AGE_MS, signal) {
@@ -25,6 +36,10 @@ export async function loadWarehouses(maxAgeMs = known.size > MAX_CHEAP ? COSTLY_
   }
   /** @type {{rows: Warehouse[]}} */
   const { rows } = await readAll("ListWarehouses", "warehouses", {}, MAX_CACHED, signal);
+  const lacksFirst = rows.length > 0 && rows[0].warehouse !== 1;
+  if (lacksFirst && !first.hasStock && performance.now() - first.checkedAt > COSTLY_REST_MS) {
+    first = { hasStock: await hasStock(1, signal), checkedAt: performance.now() };
+  }
   const names = rows.map(({ name }) => name).sort();
   known = new Map(rows.map((each) => [each.warehouse, each]));
   shared = new Set(names.filter((name, i) => name === names[i + 1]));
@@ -37,6 +52,11 @@ export function expireWarehouses() {
 
 export function warehouses() {
   return [...known.values()];
+}
+
+/** The registered warehouses, and warehouse 1 if it has stock beside them. */
+export function warehouseNumbers() {
+  return [...new Set([...(first.hasStock ? [1] : []), ...known.keys()])];
 }
 
 /** "Hamburg", or "Warehouse 3" if it has no name. @param {number} warehouse */

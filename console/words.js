@@ -29,6 +29,11 @@ export function counted(count, one, many = `${one}s`) {
   return `${number(count)} ${Number(count) === 1 ? one : many}`;
 }
 
+/** "A, B, …" @param {string[]} texts @param {number} [most] */
+export function someOf(texts, most = 20) {
+  return [...texts.slice(0, most), ...(texts.length > most ? ['…'] : [])].join(', ');
+}
+
 /** @param {Int} bytes */
 export function size(bytes) {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

@@ -3,7 +3,7 @@
 import { el } from "../dom.js";
 import { itemLabel } from "../items.js";
 import { enteredLots, LotRows } from "../lots/rows.js";
-import { lineKeyOf, unitsIn, unitsOfLine } from "../scanning/draft.js";
+import { firstTimeOf, lineKeyOf, unitsIn, unitsOfLine } from "../scanning/draft.js";
 import { enteredQuantity, ScanList } from "../scanning/scan_list.js";
 import { nameText, number } from "../words.js";
 import { Slip } from "./fields.js";
@@ -12,9 +12,11 @@ import { Slip } from "./fields.js";
 /** @typedef {import('../scanning/draft.js').Draft} Draft */
 /** @typedef {import('../scanning/draft.js').Entry} Entry */
 
+const RECOUNT_ADVICE = "Recount needed: units moved while this SKU was counted. Count all shelves, and type the total.";
+
 /** Each scan adds a line with one unit, or one more unit to its line. Quantities can be edited. */
 export class LineEditor extends ScanList {
-  /** @type {Map<string, {input: HTMLInputElement, row: HTMLElement, lots: LotRows}>} */
+  /** @type {Map<string, {input: HTMLInputElement, row: HTMLElement, lots: LotRows, advice: HTMLElement}>} */
   #rows = new Map();
   #list = el("ul", { class: "lines plain" });
   /** A SKU that is listed with one unit until it is scanned, edited or removed. @type {string | undefined} */
@@ -59,8 +61,16 @@ export class LineEditor extends ScanList {
         quantity: values[0],
       }));
       const rest = lots.length > 0 && text.trim() === "" ? 0 : enteredQuantity(text, `Quantity of ${nameText(sku)}`);
-      return { sku, at, lots, quantity: lots.reduce((sum, lot) => sum + lot.quantity, rest) };
+      const firstAt = Math.min(at, ...entries.filter(({ quantity }) => quantity.trim() !== "").map(firstTimeOf));
+      return { sku, at, firstAt, lots, quantity: lots.reduce((sum, lot) => sum + lot.quantity, rest) };
     });
+  }
+
+  /** Marks the lines of these SKUs, and no others. @param {Set<string>} skus */
+  markForRecount(skus) {
+    if (this.draft.read().entries.some(({ sku, needsRecount = false }) => needsRecount !== skus.has(sku))) {
+      this.draft.update(({ entries }) => entries.forEach((entry) => (entry.needsRecount = skus.has(entry.sku))));
+    }
   }
 
   /** The lines and lots of a movement, without those that have no units. @param {number} warehouse */
@@ -100,9 +110,10 @@ export class LineEditor extends ScanList {
     }
     let next = this.#list.firstElementChild;
     for (const { sku, text, entries } of lines) {
-      const { input, row, lots } = this.#rows.get(sku) ?? this.#addRow(sku);
+      const { input, row, lots, advice } = this.#rows.get(sku) ?? this.#addRow(sku);
       this.showQuantity(input, text);
       lots.show(entries);
+      advice.hidden = !entries.some(({ needsRecount }) => needsRecount);
       if (row === next) {
         next = row.nextElementSibling;
       } else if (!row.contains(document.activeElement)) {
@@ -130,10 +141,12 @@ export class LineEditor extends ScanList {
       "✕",
     );
     const lots = new LotRows(this, { sku, warehouse: 0 }, [{ key: sku, head: "Quantity", input }]);
+    const advice = el("p", { class: "caution" }, RECOUNT_ADVICE);
     const made = {
       input,
       lots,
-      row: el("li", {}, itemLabel(sku), lots.button, lots.captioned(input), remove, lots.node),
+      advice,
+      row: el("li", {}, itemLabel(sku), lots.button, lots.captioned(input), remove, lots.node, advice),
     };
     this.#rows.set(sku, made);
     return made;

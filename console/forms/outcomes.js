@@ -48,12 +48,13 @@ export function refusalText({ verdict, message, failedLines }) {
 }
 
 /** Completes a task whose command has succeeded. @param {Outcome} outcome @param {Plan} plan @param {Command} command */
-export function finish(outcome, plan, command) {
+export async function finish(outcome, plan, command) {
   const isRetry = outcome.replayed && command.inDoubt;
   const warnings = warningsOf(outcome);
   const note = outcome.results === undefined && noteOf(outcome);
+  const text = await plan.done(outcome);
   (warnings.length > 0 ? warn : tell)(
-    ...plan.done(outcome),
+    ...text,
     assumedLotsText(outcome),
     note && ` ${note}`,
     ...warnings,
@@ -128,7 +129,7 @@ export function offerAgain(command, plan) {
       endSending(command, isAccepted(outcome));
       close();
       if (plan && outcome.verdict === "OK") {
-        finish(outcome, plan, command);
+        await finish(outcome, plan, command);
       } else if (outcome.verdict === "AWAITS_APPROVAL") {
         tellPending(command);
       } else {

@@ -1,7 +1,8 @@
-// Checks that previews share: whether a quantity is plausible, and whether a change will wait for approval.
+// Checks that previews share: whether a reason and a quantity are plausible, and whether a change will wait for approval.
 import { read, unlessDenied } from "../calls.js";
 import { levelsNow } from "../tasks/levels.js";
 import { nameText, number } from "../words.js";
+import { Slip } from "./fields.js";
 
 /** @typedef {import('./task_dialog.js').Plan} Plan */
 /** @typedef {{sku: string, warehouse: number, quantity: number}} Entered */
@@ -13,6 +14,42 @@ const MAX_NAMED = 5;
 const QUANTITY_FIELDS = ["onHand", "change", "quantity", "lowStockThreshold", "safetyStock", "backorderLimit"];
 /** An order or a transfer limits the quantities of these commands. */
 const BOUNDED_METHODS = new Set(["Deduct", "ReturnOrder", "ReceiveTransfer"]);
+
+const DOCUMENT_IDS = ["orderId", "transferId", "countId"];
+const MISSING_REASONS = ["LOST", "LOSS", "MISSING", "STOLEN", "THEFT", "SHRINKAGE"];
+const LOSS_REASONS = [...MISSING_REASONS, "DAMAGE", "DAMAGED", "BROKEN", "EXPIRED"];
+const GAIN_REASONS = ["FOUND", "RECEIVE", "RECEIVED"];
+
+/** The reasons that contradict a command, and what to do instead. @param {import('../calls.js').Step} step @returns {[string[], string]} */
+function contradictionOf({ method, request }) {
+  switch (method) {
+    case "AdjustStock":
+      return Number(request.change) > 0
+        ? [LOSS_REASONS, "this adds units. Choose “Remove”"]
+        : [GAIN_REASONS, "this removes units. Choose “Add”"];
+    case "CancelTransfer":
+      return [request.lost ? [] : MISSING_REASONS, "this does not write the units off. Choose “Lost in transit”"];
+    case "ReceiveTransfer":
+    case "ReturnOrder":
+    case "Cancel":
+      return [request.discard ? [] : MISSING_REASONS, "this adds units. Book only units that are there"];
+    default:
+      return [[], ""];
+  }
+}
+
+/** Throws a Slip if the reason contradicts a command. @param {Plan} plan @param {string} reason */
+export function checkSteps({ steps, basis }, reason) {
+  for (const step of steps) {
+    if (basis === undefined && DOCUMENT_IDS.some((id) => id in step.request)) {
+      throw new Error(`a plan with ${step.method} needs a basis, or it can repeat another user's change`);
+    }
+    const [reasons, advice] = contradictionOf(step);
+    if (reasons.includes(reason.trim().toUpperCase())) {
+      throw new Slip(`The reason is ${reason}, but ${advice}, or enter another reason.`);
+    }
+  }
+}
 
 /** The quantities in a plan's commands. Those of an import come from a file or a report, not from a field. @param {Plan} plan @returns {Entered[]} */
 function enteredIn(plan) {
@@ -28,7 +65,7 @@ function enteredIn(plan) {
 }
 
 /** Names the plan's implausible quantities. Empty if it has none. @param {Plan} plan */
-export async function doubtsAbout(plan) {
+async function largeQuantities(plan) {
   const large = enteredIn(plan).filter(({ quantity }) => quantity >= MIN_DOUBTFUL);
   const levels = (await unlessDenied(levelsNow(large))) ?? [];
   const doubtful = large
@@ -43,6 +80,11 @@ export async function doubtsAbout(plan) {
   return named.length === 0
     ? ""
     : `Unusually large: ${named.join("; ")}${more}. Check for a typing error or a barcode.`;
+}
+
+/** What the user must confirm. @param {Plan} plan */
+export async function doubtsAbout(plan) {
+  return [await largeQuantities(plan), ...(plan.doubts ?? [])].flatMap((text) => text || []);
 }
 
 /** `limit` is 0 unless large changes wait for approval. */

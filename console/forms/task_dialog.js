@@ -30,7 +30,7 @@ import {
   refusalText,
   tellPending,
 } from "./outcomes.js";
-import { doubtsAbout } from "./review.js";
+import { checkSteps, doubtsAbout } from "./review.js";
 
 /** @typedef {import('../calls.js').Command} Command */
 /** @typedef {import('../calls.js').Outcome} Outcome */
@@ -44,7 +44,10 @@ import { doubtsAbout } from "./review.js";
  * @property {boolean} [independent] each step succeeds or is refused by itself instead
  * @property {import('../calls.js').Step} [rest] continues an approved undo
  * @property {string} [basis] what the preview depends on, for a command that the ledger cannot make conditional. The
- *   task is planned again just before it is sent, and gets a new preview if this differs.
+ *   task is planned again just before it is sent, and gets a new preview if this or `doubts` differs. A task on an
+ *   order, a transfer or a count must have one. Take it from that document, so that other sales do not disturb it.
+ * @property {(string | false)[]} [doubts] likely mistakes, which the user must confirm
+ * @property {Set<string>} [leavesOut] the SKUs whose entries stay in the task's list
  * @property {number} [warehouse] of lines that name none, for the check of their quantities
  * @property {string} words the label of the button: "Set to 12"
  * @property {Change[]} changes
@@ -52,7 +55,7 @@ import { doubtsAbout } from "./review.js";
  * @property {(string | false)[]} [cautions] consequences that the changes do not show
  * @property {() => void} [onSend] called before each attempt by the user
  * @property {(outcome: Outcome) => Outcome} [outcomeOf] picks the result that stands for independent steps
- * @property {(outcome: Outcome) => Child[]} done called on success; returns the notification
+ * @property {(outcome: Outcome) => Child[] | Promise<Child[]>} done called on success; returns the notification
  * @property {(outcome: Outcome) => string | false} [refused] explains a refusal better than the ledger's message
  */
 
@@ -77,6 +80,7 @@ const MAX_CHANGES_SHOWN = 200;
 /** A node accepts 4 MiB, and 10,000 commands in a batch. */
 const MAX_REQUEST_BYTES = 4000000;
 const MAX_STEPS = 10000;
+const OUT_OF_DATE = "Nothing was changed, because the preview was out of date.";
 
 /** Without access control, only local browsers can make changes. Say so before the form is filled in. */
 function remoteHint() {
@@ -125,6 +129,7 @@ class TaskDialog {
   /** The command that was sent and has no reply. @type {{plan: Plan, command: Command} | null} */
   #unanswered = null;
   #isPlanning = false;
+  #isChecking = false;
   #isSending = false;
 
   /** @param {Task} task */
@@ -191,7 +196,8 @@ class TaskDialog {
     if (!this.form.hidden && this.task.takeScan?.(code)) {
       fill(this.told);
     } else if (this.ownList) {
-      const mayGoBack = !this.#isSending && !(this.#unanswered && needsRetry(this.#unanswered.command));
+      const isBusy = this.#isChecking || this.#isSending;
+      const mayGoBack = !isBusy && !(this.#unanswered && needsRetry(this.#unanswered.command));
       if (this.form.hidden && mayGoBack) {
         this.#back();
       }
@@ -304,6 +310,7 @@ class TaskDialog {
   async #preview(data) {
     for (;;) {
       const plan = await this.task.plan(data);
+      checkSteps(plan, textOf(data, "reason"));
       const doubts = await doubtsAbout(plan);
       if (!this.task.list?.isAheadOfReview) {
         this.#showPreview(plan, data, doubts);
@@ -318,8 +325,8 @@ class TaskDialog {
     }
   }
 
-  /** @param {unknown} error */
-  #complainOfPlan(error) {
+  /** @param {unknown} error @param {string} [preface] a line above the message */
+  #complainOfPlan(error, preface = "") {
     if (!(error instanceof Slip || error instanceof CallError)) {
       throw error;
     }
@@ -330,26 +337,36 @@ class TaskDialog {
     if (error instanceof Shortage) {
       this.#offerForce();
     }
-    this.#complain(error instanceof Slip ? error.message : `Could not load the current values: ${error.message}.`);
+    const message = error instanceof Slip ? error.message : `Could not load the current values: ${error.message}.`;
+    this.#complain(preface ? `${preface}\n${message}` : message);
   }
 
   /** Whether the preview still holds. If not, it is replaced. @param {Plan} plan @param {FormData} data */
   async #isCurrent(plan, data) {
+    /** @param {Plan} each */
+    const basisOf = (each) => JSON.stringify([each.basis, each.doubts]);
+    this.#isChecking = true;
     try {
       const fresh = await this.task.plan(data);
-      if (fresh.basis === plan.basis) {
+      if (basisOf(fresh) === basisOf(plan)) {
         return this.dialog.open;
       }
       this.#showPreview(fresh, data, await doubtsAbout(fresh));
-      this.#complain("Nothing was changed, because the preview was out of date. Review the new one.");
+      this.#complain(`${OUT_OF_DATE} Review the new one.`);
     } catch (error) {
-      this.#back();
-      this.#complainOfPlan(error);
+      if (error instanceof CallError) {
+        this.#complain(`Nothing was changed, because the preview could not be checked: ${error.message}. Try again.`);
+      } else {
+        this.#back();
+        this.#complainOfPlan(error, OUT_OF_DATE);
+      }
+    } finally {
+      this.#isChecking = false;
     }
     return false;
   }
 
-  /** @param {Plan} plan @param {FormData} data @param {string} doubts must be confirmed, unless it is empty */
+  /** @param {Plan} plan @param {FormData} data @param {string[]} doubts must be confirmed */
   #showPreview(plan, data, doubts) {
     const audit = { actor: textOf(data, "actor"), reason: textOf(data, "reason"), remark: textOf(data, "remark") };
     const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...request, ...audit } }));
@@ -357,7 +374,7 @@ class TaskDialog {
     const command = newCommand(steps, plan.independent ?? false, words, ledgerNow());
     command.rest = plan.rest && { method: plan.rest.method, request: { ...plan.rest.request, ...audit } };
     command.draft = this.task.list?.draft.name;
-    const entries = this.task.list?.reviewed ?? [];
+    const entries = (this.task.list?.reviewed ?? []).filter(({ sku }) => !plan.leavesOut?.has(sku));
     if (steps.length > MAX_STEPS || new Blob([JSON.stringify(command.request)]).size > MAX_REQUEST_BYTES) {
       throw new Slip(
         `${counted(steps.length, "change")} do not fit into one request. Apply them in parts, or use the holdfast command.`,
@@ -379,7 +396,13 @@ class TaskDialog {
       this.preview,
       this.laterScans,
       previewTable(plan),
-      doubts && el("div", { class: "caution doubts stack" }, el("p", {}, doubts), confirmation),
+      doubts.length > 0 &&
+        el(
+          "div",
+          { class: "caution doubts stack" },
+          doubts.map((text) => el("p", {}, text)),
+          confirmation,
+        ),
       (plan.cautions ?? []).map((text) => text && el("p", { class: "caution" }, text)),
       el("p", { class: "audit" }, `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. By ${audit.actor}.`),
       el("footer", {}, back, apply),
@@ -471,7 +494,7 @@ class TaskDialog {
     if (outcome.verdict === "OK") {
       const next = this.dialog.open ? this.task.next : undefined;
       this.dialog.close();
-      finish(outcome, plan, command);
+      void finish(outcome, plan, command);
       next?.();
     } else if (outcome.verdict === "AWAITS_APPROVAL") {
       this.dialog.close();

@@ -1,15 +1,15 @@
 // Choosing a warehouse. A warehouse does not have to be registered, so the last choice asks for a number.
 import { el } from "../dom.js";
 import { managedWarehouses, ownWarehouses } from "../scope.js";
-import { warehouseName, warehouseNumber, warehouses } from "../warehouse_names.js";
+import { warehouseName, warehouseNumber, warehouseNumbers } from "../warehouse_names.js";
 import { field, selectField, textOf } from "./fields.js";
 
 const OTHER = "other";
 
-/** The user's own warehouses and the registered ones, or warehouse 1 if none is registered. */
+/** The user's own warehouses and those in use, or warehouse 1 if none is registered. */
 export function allWarehouses() {
-  const registered = warehouses().map(({ warehouse }) => warehouse);
-  return [...new Set([...ownWarehouses(), ...(registered.length > 0 ? registered : [1])])];
+  const used = warehouseNumbers();
+  return [...new Set([...ownWarehouses(), ...(used.length > 0 ? used : [1])])];
 }
 
 /** The warehouses in which the user works. */

@@ -6,6 +6,7 @@ import { checkField, field, fieldRow, hint, selectField, Slip, textOf, timeOf } 
 import { openTask } from "../forms/task_dialog.js";
 import { itemLabel } from "../items.js";
 import { readAll, readWhole } from "../paging.js";
+import { submissionBasis } from "../tasks/counts.js";
 import { levelsNow } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
 import { counted, name, nameText, number } from "../words.js";
@@ -97,6 +98,7 @@ async function planSubmission(form, data) {
     steps: [...groupBy(rows, ({ countedAt }) => countedAt)].flatMap(([countedAt, all]) =>
       partsOf(all).map((some) => ({ method: "SubmitCount", request: { countId, add, countedAt, ...linesOf(some) } })),
     ),
+    basis: submissionBasis(rows, submitted),
     words: `Submit ${counted(rows.length, "SKU")}`,
     warehouse: count.warehouse,
     heads: ["Counted before", "Counted"],

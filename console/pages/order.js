@@ -58,8 +58,9 @@ const actions = [
   ['Ship', 's', tasks.shipOrder, (order) => tasks.shippableLines(order).length > 0],
   ['Record shipment', 'd', tasks.recordShipment, tasks.canRecordShipment],
   ['Take return', 't', tasks.returnOrder, (order) => tasks.returnableLines(order).length > 0],
-  ['Release', 'r', tasks.releaseOrder, (order) => tasks.heldLines(order).length > 0],
-  ['Cancel order', 'x', tasks.cancelOrder, (order) => tasks.heldLines(order).length + tasks.returnableLines(order).length > 0],
+  ['Release', 'r', tasks.releaseOrder, (order) => tasks.heldLines(order).length > 0 && !tasks.isPartlyShipped(order)],
+  ['Cancel the rest', 'x', tasks.cancelRest, tasks.isPartlyShipped],
+  ['Cancel order', 'x', tasks.cancelOrder, (order) => tasks.heldLines(order).length + tasks.returnableLines(order).length > 0 && !tasks.isPartlyShipped(order)],
 ];
 
 /** The tasks that keep a draft. @type {Record<string, string>} */

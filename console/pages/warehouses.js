@@ -7,8 +7,8 @@ import { readAll } from '../paging.js';
 import { readReport } from '../reports/reader.js';
 import { mayStock, ownWarehouses } from '../scope.js';
 import { Table } from '../table.js';
-import { editWarehouse } from '../tasks/catalog.js';
-import { loadWarehouses, warehouseName, warehouses } from '../warehouse_names.js';
+import { addWarehouse, editWarehouse } from '../tasks/catalog.js';
+import { loadWarehouses, warehouseName, warehouseNumbers, warehouses } from '../warehouse_names.js';
 import { counted, name } from '../words.js';
 import { poolsSection } from './pools.js';
 
@@ -91,6 +91,7 @@ export function warehousesPage() {
   function show() {
     /** @type {Map<number, Row>} */
     const rows = new Map([...sums].map(([warehouse, sum]) => [warehouse, { warehouse, ...sum }]));
+    warehouseNumbers().forEach((warehouse) => rows.set(warehouse, { warehouse, ...rows.get(warehouse) }));
     warehouses().forEach((each) => rows.set(each.warehouse, { ...rows.get(each.warehouse), ...each }));
     return table.show([...rows.values()].sort((a, b) => a.warehouse - b.warehouse));
   }
@@ -117,7 +118,7 @@ export function warehousesPage() {
 
   return {
     title: 'Warehouses',
-    node: el('div', {}, heading('Warehouses', table.saver, adder, mayStock('', 0) && primaryAction('Add warehouse', 'n', () => editWarehouse())), panel([table.finder], table.node), told, pools.node),
+    node: el('div', {}, heading('Warehouses', table.saver, adder, mayStock('', 0) && primaryAction('Add warehouse', 'n', addWarehouse)), panel([table.finder], table.node), told, pools.node),
     async refresh(signal) {
       await loadWarehouses(0, signal);
       await Promise.all([show(), pools.refresh(signal)]);

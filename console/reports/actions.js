@@ -88,7 +88,7 @@ export function applySuggestions(request, selected, table) {
       return {
         ...plan,
         onSend: () => importId && rememberImport(importId, "Reorder suggestions", plan.steps.length),
-        done: (outcome) => [...plan.done(outcome), importId && " You can undo this on the Import page."],
+        done: async (outcome) => [...(await plan.done(outcome)), importId && " You can undo this on the Import page."],
       };
     },
   });

@@ -34,7 +34,9 @@ import { userName } from "../session.js";
  * @property {string} sku
  * @property {string} quantity the text of the field
  * @property {number} at the time of the last scan or edit
+ * @property {number} [firstAt] the time of the first units in the quantity; default: `at`
  * @property {boolean} [isScanned]
+ * @property {boolean} [needsRecount] units moved while it was counted
  * @property {EntryLot} [lot]
  */
 
@@ -92,6 +94,9 @@ export function whenDraftsChange(listener, signal) {
 /** A field with invalid text counts as 0. @param {Entry} entry */
 export const unitsIn = (entry) => Number(entry.quantity.replace(/\s/g, "")) || 0;
 
+/** @param {Entry} entry */
+export const firstTimeOf = (entry) => entry.firstAt ?? entry.at;
+
 /** The key of a quantity field in the row of a lot. @param {string} key of that field in the line @param {string} row */
 export const lotKey = (key, row) => `${key}\nlot ${row}`;
 
@@ -115,13 +120,14 @@ function replay(content, change) {
     return;
   }
   const { command, entries } = change.submission;
-  const sentUnits = new Map(entries.map((entry) => [entry.id, unitsIn(entry)]));
+  const sent = new Map(entries.map((entry) => [entry.id, entry]));
   content.entries = content.entries.flatMap((entry) => {
-    if (!sentUnits.has(entry.id)) {
+    const part = sent.get(entry.id);
+    if (part === undefined) {
       return [entry];
     }
-    const rest = unitsIn(entry) - (sentUnits.get(entry.id) ?? 0);
-    return rest > 0 ? [{ ...entry, id: newId(), quantity: String(rest) }] : [];
+    const rest = unitsIn(entry) - unitsIn(part);
+    return rest > 0 ? [{ ...entry, id: newId(), quantity: String(rest), firstAt: part.at }] : [];
   });
   content.sent.push({ command, entries });
 }
@@ -230,7 +236,8 @@ export class Draft {
       for (const entry of ended && !isApplied ? ended.entries : []) {
         const later = content.entries.find(({ key }) => key === entry.key);
         if (later) {
-          Object.assign(later, { id: entry.id, quantity: String(unitsIn(entry) + unitsIn(later)) });
+          const quantity = String(unitsIn(entry) + unitsIn(later));
+          Object.assign(later, { id: entry.id, quantity, firstAt: firstTimeOf(entry) });
         } else {
           content.entries.push(entry);
         }

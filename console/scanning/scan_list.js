@@ -8,7 +8,7 @@ import { ledgerNow } from "../live.js";
 import { supportsLots } from "../lots/records.js";
 import { counted, nameText } from "../words.js";
 import { matchesOf, matchScan, UnclearCode } from "./codes.js";
-import { lotEntries, lotKey, unitsOfLine, whenDraftsChange } from "./draft.js";
+import { firstTimeOf, lotEntries, lotKey, unitsOfLine, whenDraftsChange } from "./draft.js";
 import { expiryOf, labelText } from "./gs1.js";
 import { isUndecided, takeScans, unlessScanned } from "./scanner.js";
 
@@ -126,10 +126,10 @@ export class ScanList {
     return `${nameText(entry.sku)}: ${units}`;
   }
 
-  /** Stores a typed quantity. @param {string} key @param {string} sku @param {string} quantity */
+  /** Stores a typed quantity, which replaces the scans and their times. @param {string} key @param {string} sku @param {string} quantity */
   setQuantity(key, sku, quantity) {
     this.draft.update(({ entries }) => {
-      const edited = { id: newId(), key, sku, quantity, at: ledgerNow() };
+      const edited = { id: newId(), key, sku, quantity, at: ledgerNow(), firstAt: undefined, needsRecount: undefined };
       const entry = entries.find((each) => each.key === key);
       if (entry) {
         Object.assign(entry, edited);
@@ -315,7 +315,8 @@ export class ScanList {
       // A scan that names the lot of units that were already entered does not add another one.
       const units = before?.lot?.name === "" ? earlier || 1 : earlier + 1;
       const at = Math.max(scan.at, before?.at ?? 0);
-      const entry = { id: before?.id ?? newId(), key, sku, quantity: String(units), at, isScanned: true, lot };
+      const firstAt = before && earlier > 0 ? Math.min(scan.at, firstTimeOf(before)) : scan.at;
+      const entry = { id: newId(), ...before, key, sku, quantity: String(units), at, firstAt, isScanned: true, lot };
       content.entries = [...content.entries.filter((each) => each !== before), entry];
       content.scans = content.scans.filter(({ id }) => id !== scan.id);
       fill(

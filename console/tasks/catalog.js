@@ -1,5 +1,5 @@
 // Tasks on master data: items and warehouses.
-import { readNow } from "../calls.js";
+import { CallError, readNow } from "../calls.js";
 import {
   barcodeField,
   checkField,
@@ -14,7 +14,7 @@ import {
 } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { hasLedgerVersion } from "../live.js";
-import { warehouseName, warehouses } from "../warehouse_names.js";
+import { hasStock, warehouseName, warehouseNumbers } from "../warehouse_names.js";
 import { nameText } from "../words.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
@@ -64,6 +64,7 @@ export function editItem(sku, shown) {
   });
 }
 
+const MAX_PROPOSALS = 20;
 const WAREHOUSE_LABELS = {
   name: "Name",
   kind: "Kind",
@@ -94,6 +95,12 @@ async function planWarehouse(shown, data) {
   }
   return {
     steps: [{ method: "PutWarehouse", request: { warehouse: number, ...fields } }],
+    basis: JSON.stringify(warehouse ?? null),
+    doubts: [
+      shown.warehouse === undefined &&
+        (await hasStock(number)) &&
+        `Warehouse ${number} already has stock. This gives that warehouse a name, and does not add another. For a new warehouse, choose another number.`,
+    ],
     words: "Save warehouse",
     changes,
     cautions: [
@@ -103,9 +110,32 @@ async function planWarehouse(shown, data) {
   };
 }
 
-/** @param {Partial<Warehouse>} [shown] omit it to register a new warehouse */
-export function editWarehouse(shown = {}) {
-  const next = Math.max(0, ...warehouses().map(({ warehouse }) => warehouse)) + 1;
+/** The next number that is not registered and has no stock. Without one, the user must enter it. */
+async function freeNumber() {
+  const last = Math.max(0, ...warehouseNumbers());
+  try {
+    for (let number = last + 1; number <= last + MAX_PROPOSALS; number++) {
+      if (!(await hasStock(number))) {
+        return number;
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof CallError)) {
+      throw error;
+    }
+  }
+  return undefined;
+}
+
+export async function addWarehouse() {
+  const next = await freeNumber();
+  if (!document.querySelector("dialog[open]")) {
+    editWarehouse({}, next);
+  }
+}
+
+/** @param {Partial<Warehouse>} shown empty for a new warehouse @param {number} [next] the proposed number of a new one */
+export function editWarehouse(shown, next) {
   openTask({
     title: shown.warehouse ? `Edit ${warehouseName(shown.warehouse)}` : "Add warehouse",
     fields: [

@@ -14,7 +14,8 @@ import { readAll, readWhole } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { unsentText } from "../scanning/unsent.js";
 import { warehouseName } from "../warehouse_names.js";
-import { change, counted, name, nameText, number } from "../words.js";
+import { change, counted, name, nameText, number, someOf } from "../words.js";
+import { adjustmentDoubts, movedSkus } from "./count_conflicts.js";
 import { levelsNow, shift, suggestId } from "./levels.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
@@ -68,6 +69,7 @@ export async function planCount(countId, warehouse, skus, strict, query = {}) {
   const lines = (skus ?? []).map((sku) => [itemLabel(sku), "", "to count"]);
   return {
     steps: [{ method: "OpenCount", request: { countId, warehouse, strict, lines: skus?.map((sku) => ({ sku })) } }],
+    basis: "", // the ledger refuses an id that is in use
     words: skus ? `Open count of ${counted(skus.length, "SKU")}` : "Open count",
     changes: [[`Count of ${skus ? "some" : "all"} SKUs in ${warehouseName(warehouse)}`, "", "open"], ...lines],
     done() {
@@ -115,16 +117,27 @@ export function openCount() {
 
 /* ---- submit ---- */
 
+/** @param {Set<string>} skus */
+const recountText = (skus) =>
+  `Count again, because units moved during the counting: ${someOf([...skus].map(nameText))}. Type the total of all shelves, and let it replace any earlier quantity.`;
+
+/** The basis of a submission: what others have submitted for its SKUs. @param {{sku: string}[]} lines @param {CountedLine[]} submitted */
+export function submissionBasis(lines, submitted) {
+  const skus = new Set(lines.map(({ sku }) => sku));
+  const earlier = submitted.filter(({ sku }) => skus.has(sku));
+  return JSON.stringify(earlier.map((line) => [line.sku, line.counted, line.countedAt, line.actor, line.posted]));
+}
+
 /** @param {string} countId @param {LineEditor} editor @param {HTMLElement} choice of what to do with earlier quantities @param {FormData} data @returns {Promise<Plan>} */
 async function planSubmission(countId, editor, choice, data) {
-  const lines = await editor.lines();
-  if (lines.length === 0) {
+  const entered = await editor.lines();
+  if (entered.length === 0) {
     throw new Slip("Scan or enter at least one SKU first.");
   }
   const { openedAt = "", warehouse } = await openCountNow(countId);
   const submitted = await readWhole("ListCountLines", "lines", { countId, which: "COUNTED" }, MAX_LINES_READ);
   const earlier = new Map(submitted.map((line) => [line.sku, line]));
-  const repeated = lines.filter(({ sku }) => earlier.has(sku)).length;
+  const repeated = entered.filter(({ sku }) => earlier.has(sku)).length;
   if (repeated > 0 && !data.has("earlier")) {
     choice.hidden = false;
     throw new Slip(
@@ -132,6 +145,18 @@ async function planSubmission(countId, editor, choice, data) {
     );
   }
   const add = textOf(data, "earlier") === "add";
+  const dated = entered.map((line) => ({ ...line, at: Math.max(line.at, Date.parse(openedAt)) }));
+  const periods = dated.map(({ sku, firstAt, at }) => {
+    const otherShelf = (add && Date.parse(earlier.get(sku)?.countedAt ?? "")) || at;
+    return { sku, from: Math.min(firstAt, otherShelf), until: Math.max(at, otherShelf) };
+  });
+  const moved = await movedSkus(periods, warehouse);
+  editor.markForRecount(moved);
+  const lines = dated.filter(({ sku }) => !moved.has(sku));
+  if (lines.length === 0) {
+    throw new Slip(recountText(moved));
+  }
+  const replaced = add ? 0 : lines.filter(({ sku }) => earlier.has(sku)).length;
   const byLot = await previewCountedLots(lines, warehouse, add ? earlier : undefined);
   const unmatched = editor.draft.read().scans.length;
   return {
@@ -144,9 +169,11 @@ async function planSubmission(countId, editor, choice, data) {
         lines: [{ sku, quantity }],
         ...byLot[i].fields,
         add,
-        countedAt: at > Date.parse(openedAt) ? new Date(at).toISOString() : openedAt,
+        countedAt: new Date(at).toISOString(),
       },
     })),
+    basis: submissionBasis(entered, submitted) + [...moved].join(),
+    leavesOut: moved,
     words: `Submit ${counted(lines.length, "SKU")}`,
     heads: ["Counted before", "Counted"],
     changes: lines.flatMap(({ sku, quantity }, i) => {
@@ -161,11 +188,17 @@ async function planSubmission(countId, editor, choice, data) {
     }),
     cautions: [
       ...byLot.flatMap(({ cautions }) => cautions),
-      repeated > 0 && !add && `This replaces the earlier quantity of ${counted(repeated, "SKU")}.`,
+      moved.size > 0 && `This leaves out ${counted(moved.size, "SKU")}. ${recountText(moved)}`,
+      replaced > 0 && `This replaces the earlier quantity of ${counted(replaced, "SKU")}.`,
       unmatched > 0 &&
         `This leaves out ${counted(unmatched, "unmatched scan")}, which you can still resolve on the page.`,
     ],
-    done: () => [`Submitted ${counted(lines.length, "SKU")} to count `, countLink(countId), "."],
+    done: () => [
+      `Submitted ${counted(lines.length, "SKU")} to count `,
+      countLink(countId),
+      ".",
+      moved.size > 0 && ` ${recountText(moved)}`,
+    ],
   };
 }
 
@@ -232,9 +265,7 @@ async function planPosting(countId, editor) {
   const unposted = all.rows.filter((line) => !line.posted);
   const stale = unposted.filter((line) => line.stale).map(({ sku }) => nameText(sku));
   if (stale.length > 0) {
-    throw new Slip(
-      `Count these SKUs again first, because their stock changed after counting: ${stale.slice(0, 20).join(", ")}${stale.length > 20 ? ", …" : "."}`,
-    );
+    throw new Slip(`Count these SKUs again first, because their stock changed after counting: ${someOf(stale)}.`);
   }
   const different = unposted.filter((line) => largestDifference(line) > 0);
   const short = different.filter((line) => line.onHand + line.difference < line.reserved);
@@ -244,10 +275,12 @@ async function planPosting(countId, editor) {
     unposted.filter((line) => line.byLot).map(({ sku }) => sku),
     warehouse,
   );
+  const doubts = await adjustmentDoubts(different, warehouse);
   await refuseUnsent(countId, editor); // scans may have arrived during the reads
   return {
     steps: [{ method: "PostCount", request: { countId } }],
     basis: JSON.stringify(different.map(({ sku, difference, lotDifferences }) => [sku, difference, lotDifferences])),
+    doubts,
     words: `Post ${counted(different.length, "difference")}`,
     heads: ["On hand", "New"],
     changes: different.flatMap(postedRows),
@@ -301,6 +334,7 @@ export function cancelCount(countId, draft) {
       const unposted = (totals?.counted ?? 0) - (totals?.posted ?? 0);
       return {
         steps: [{ method: "CancelCount", request: { countId } }],
+        basis: JSON.stringify(totals),
         words: "Cancel count",
         changes: [["Status", "open", "cancelled"]],
         cautions: [

@@ -106,6 +106,7 @@ async function planOrder(editor, data) {
     steps: [
       { method, request: { orderId, lines, lots: namedLots(lots), confirm, ...placement, fill, purchaseLimits } },
     ],
+    basis: "unused id", // the ledger would take a second, equal order for a retry
     warehouse: places[0] ?? 1,
     words: `${verb} ${fill ? "up to " : ""}${counted(unitsOf(lines), "unit")}`,
     heads: ["Available", "Order"],

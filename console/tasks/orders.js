@@ -15,7 +15,7 @@ import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
 import { orderStatus } from "../terms.js";
-import { counted, name, nameText, number, timeText } from "../words.js";
+import { counted, name, nameText, number, someOf, timeText } from "../words.js";
 import { keyText, levelsNow, shift, shifts, subject, unitsOf } from "./levels.js";
 import { conditionFields, conditions } from "./stock.js";
 
@@ -37,6 +37,9 @@ export const heldLines = part((line) => line.open);
 export const shippableLines = part((line) => line.open - line.backordered);
 export const returnableLines = part((line) => line.deducted - line.returned);
 const endedLines = part((line) => line.released + line.expired);
+
+/** Cancelling such an order would restock units that have left. @param {Order} order */
+export const isPartlyShipped = (order) => heldLines(order).length > 0 && returnableLines(order).length > 0;
 
 /** The units that a forced shipment can take. @type {Part} */
 const unshippedLines = (order) => (order.state === "ACTIVE" ? heldLines(order) : endedLines(order));
@@ -63,7 +66,7 @@ const notice = (orderId, text) => () => [
 ];
 
 /**
- * Opens a task whose plan gets the order as it is at the time of the preview.
+ * Opens a task whose plan gets the order as it is at the time of the preview, and is based on it.
  * @param {Order} shown @param {string} verb
  * @param {Omit<import('../forms/task_dialog.js').Task, 'title' | 'plan'>} form
  * @param {(order: Order, data: FormData) => Promise<Plan>} plan
@@ -80,7 +83,7 @@ function openOrderTask({ orderId }, verb, form, plan) {
         throw new Slip("This order no longer exists.");
       }
       await loadItems(order.lines.map(({ sku }) => sku));
-      return plan(order, data);
+      return { ...(await plan(order, data)), basis: JSON.stringify(order) };
     },
   });
 }
@@ -150,25 +153,36 @@ export function extendOrder(shown) {
 const releases = (held) =>
   held.map((line) => shift(subject(line, "Held by this order"), line.quantity, -line.quantity));
 
+/** Cancel would also restock units that ship after the preview. Release cannot. @param {Order} order @param {string} verb @param {string} result @returns {Plan} */
+function planRelease(order, verb, result) {
+  const [held, sold] = [heldLines(order), unitsOf(returnableLines(order))];
+  if (held.length === 0) {
+    throw new Slip(`This order has no reserved units: it is ${orderStatus(order)}.`);
+  }
+  return {
+    steps: [{ method: "Release", request: { orderId: order.orderId } }],
+    words: `${verb} ${counted(unitsOf(held), "unit")}`,
+    changes: releases(held),
+    cautions: [
+      "The units go back on sale immediately.",
+      sold > 0 &&
+        `${counted(sold, "shipped unit stays", "shipped units stay")} sold. Take a return for any that come back.`,
+    ],
+    done: notice(order.orderId, result),
+  };
+}
+
+const RELEASE_FORM = { fields: [], reasons: ["CUSTOMER_CANCELLED", "NOT_PAID", "MISTAKE"] };
+
 /** @param {Order} shown */
 export function releaseOrder(shown) {
-  openOrderTask(
-    shown,
-    "Release",
-    { fields: [], reasons: ["CUSTOMER_CANCELLED", "NOT_PAID", "MISTAKE"] },
-    async (order) => {
-      const held = heldLines(order);
-      if (held.length === 0) {
-        throw new Slip("This order has no reserved units.");
-      }
-      return {
-        steps: [{ method: "Release", request: { orderId: order.orderId } }],
-        words: `Release ${counted(unitsOf(held), "unit")}`,
-        changes: releases(held),
-        cautions: ["The units go back on sale immediately."],
-        done: notice(order.orderId, "was released"),
-      };
-    },
+  openOrderTask(shown, "Release", RELEASE_FORM, async (order) => planRelease(order, "Release", "was released"));
+}
+
+/** @param {Order} shown */
+export function cancelRest(shown) {
+  openOrderTask(shown, "Cancel the rest of", RELEASE_FORM, async (order) =>
+    planRelease(order, "Cancel", "is closed, and its unshipped units were released"),
   );
 }
 
@@ -184,43 +198,41 @@ async function countedSinceSale({ orderId, createdAt }, sold) {
   );
 }
 
-/** @param {Order} order @param {FormData} data @returns {Promise<Plan>} */
-async function planCancellation(order, data) {
+/** @param {Order} shown @param {Order} order @param {FormData} data @returns {Promise<Plan>} */
+async function planCancellation(shown, order, data) {
   const { orderId } = order;
   const [held, sold] = [heldLines(order), returnableLines(order)];
   if (held.length + sold.length === 0) {
     throw new Slip("This order has no reserved or sold units, so there is nothing to cancel.");
   }
   if (sold.length === 0) {
-    // Cancel would also restock units that ship after the preview. Release cannot.
-    return {
-      steps: [{ method: "Release", request: { orderId } }],
-      words: "Cancel order",
-      changes: releases(held),
-      cautions: ["The units go back on sale immediately."],
-      done: notice(orderId, "was cancelled"),
-    };
+    return { ...planRelease(order, "Cancel", "was cancelled"), words: "Cancel order" };
+  }
+  if (held.length > 0) {
+    throw new Slip("A part of this order has shipped. Close this form, and use “Cancel the rest”.");
+  }
+  if (returnableLines(shown).length === 0) {
+    throw new Slip("This order has shipped. Take a return when its units are back.");
   }
   const isMistake = data.has("mistake");
   const recounted = await countedSinceSale(order, sold);
   const arriving = sold.map((line) => (isMistake && recounted.includes(line) ? { ...line, quantity: 0 } : line));
-  const skus = recounted.slice(0, MAX_SKUS_NAMED).map(({ sku }) => nameText(sku));
-  const named = `${skus.join(", ")}${recounted.length > skus.length ? ", …" : ""}`;
-  const units = counted(unitsOf(sold), "sold unit");
+  const named = someOf(
+    recounted.map(({ sku }) => nameText(sku)),
+    MAX_SKUS_NAMED,
+  );
   return {
     // The ledger moves a time that precedes the sale to the time of the sale.
     steps: [{ method: "Cancel", request: { orderId, occurredAt: isMistake ? order.createdAt : undefined } }],
-    basis: JSON.stringify(sold),
     words: "Cancel order",
-    changes: [...releases(held), ...(await shifts(arriving, "onHand", 1))],
+    changes: await shifts(arriving, "onHand", 1),
     cautions: [
       "Sold units go back on sale immediately. If they have left the warehouse, take a return when they are back instead.",
-      held.length > 0 && `This also restocks ${units}. To give up only the units that have not shipped, use Release.`,
       recounted.length > 0 &&
         !isMistake &&
         `Set or counted since the sale: ${named}. If the units never left, that figure includes them, and this adds them again.${hasLedgerVersion(5) ? " In that case, go back and select “The sale was a mistake”." : ""}`,
     ],
-    done: notice(orderId, `was cancelled, including ${units}`),
+    done: notice(orderId, "was cancelled"),
   };
 }
 
@@ -229,7 +241,7 @@ export function cancelOrder(shown) {
   const canBackdate = hasLedgerVersion(5) && returnableLines(shown).length > 0;
   const fields = [canBackdate && checkField("The sale was a mistake: the units never left", "mistake")];
   const reasons = ["CUSTOMER_CANCELLED", "NOT_PAID", "FRAUD", "MISTAKE"];
-  openOrderTask(shown, "Cancel", { fields, reasons }, planCancellation);
+  openOrderTask(shown, "Cancel", { fields, reasons }, (order, data) => planCancellation(shown, order, data));
 }
 
 /** @param {import('../messages.d.ts').OrderLine} line */

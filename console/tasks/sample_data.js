@@ -70,6 +70,7 @@ export function loadSampleData() {
     reason: "SAMPLE",
     plan: async () => ({
       steps: sampleSteps(usualWarehouses()[0]),
+      basis: "", // the ledger refuses SKUs that exist
       words: `Add ${counted(products.length, "sample SKU")}`,
       heads: ["Sold", "On hand"],
       changes: products.map(({ sku, name, onHand, sold }) => [`${sku} ${name}`, number(sold), number(onHand - sold)]),

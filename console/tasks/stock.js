@@ -26,6 +26,7 @@ import { isBlocked, readLotStock, supportsLots } from "../lots/records.js";
 import { mayEditSomeItems } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText, number } from "../words.js";
+import { openCountDoubts } from "./count_conflicts.js";
 import { levelNotice, levelNow, movementRows, onHandAfter, shift } from "./levels.js";
 import { quotasNow } from "./quotas.js";
 
@@ -234,6 +235,7 @@ async function planAdjust(key, data) {
     steps: [{ method: "AdjustStock", request: { ...key, change: by, lots: namedLots(lots), ...force.request } }],
     words: `${by > 0 ? "Add" : "Remove"} ${number(units)}${mayDouble ? " anyway" : force.suffix}`,
     changes: [...movementRows((what) => what, stock, by), ...details],
+    doubts: await openCountDoubts(key, by),
     cautions: [
       await approvalCaution([by]),
       mayDouble && incomingText(stock),

@@ -1,6 +1,6 @@
 // Tasks on goods in motion: expect a delivery, move or ship stock, receive a transfer, and cancel the rest of it.
 import { href } from "../address.js";
-import { readNow, unlessDenied } from "../calls.js";
+import { CallError, read, readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { field, fieldRow, radioField, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
 import { forcing, Shortage } from "../forms/force.js";
@@ -75,14 +75,16 @@ async function planDelivery(editor, data) {
     expectedAt: timeOf(data, "expected"),
     lines: at(lines, 0),
   };
+  const reused = await reusedIdCaution(transferId);
   return {
     steps: [{ method: "ShipTransfer", request }],
+    basis: String(reused),
     words: `Expect ${counted(unitsOf(lines), "unit")}`,
     changes: lines.map((line, i) => shift(subject(line, "Incoming"), levels[i]?.incoming ?? 0, line.quantity)),
     cautions: [
       unknown.length > 0 &&
         `Not yet stocked${inWarehouse(toWarehouse)}, and added by this delivery: ${unknown.join(", ")}.`,
-      await reusedIdCaution(transferId),
+      reused,
     ],
     done: () => ["Delivery ", transferLink(transferId), " is expected."],
     ...duplicateId(transferId),
@@ -167,11 +169,13 @@ async function planMove(editor, data) {
     );
   }
   const transferId = textOf(data, "id") || suggestId("transfer");
+  const reused = await reusedIdCaution(transferId);
   return {
     steps: [{ method: "ShipTransfer", request: { ...request, transferId, expectedAt: timeOf(data, "expected") } }],
+    basis: String(reused),
     words: `Ship ${units}${force.suffix}`,
     changes,
-    cautions: [await reusedIdCaution(transferId), ...byLot.cautions, ...force.cautions],
+    cautions: [reused, ...byLot.cautions, ...force.cautions],
     done: () => ["Transfer ", transferLink(transferId), ` is in transit to ${warehouseName(toWarehouse)}.`],
     ...duplicateId(transferId),
   };
@@ -255,6 +259,20 @@ async function unassignedCaution(lines, lots) {
   return skus.length > 0 && `${skus.join(", ")}: ${UNASSIGNED_CAUTION}`;
 }
 
+/** What is left after a receipt. Its reply does not say, and others may have received units too. @param {string} transferId */
+async function restText(transferId) {
+  try {
+    /** @type {import('../messages.d.ts').GetTransferResponse} */
+    const { transfer } = await read("GetTransfer", { transferId });
+    return transfer ? ` ${number(unitsOf(transfer.lines))} still in transit.` : " It is complete.";
+  } catch (error) {
+    if (error instanceof CallError) {
+      return ""; // the receipt is booked, and the page reports the failure
+    }
+    throw error;
+  }
+}
+
 /** @param {string} transferId @param {GridValues} entered arrived and damaged units @returns {Promise<Plan>} */
 async function planReceipt(transferId, entered) {
   const transfer = await transferNow(transferId);
@@ -279,6 +297,7 @@ async function planReceipt(transferId, entered) {
     steps: receipts
       .filter(({ lines }) => lines.length > 0)
       .map((receipt) => ({ method: "ReceiveTransfer", request: { transferId, ...receipt } })),
+    basis: JSON.stringify(transfer),
     words: `Receive ${units}`,
     changes: [
       ...(await shifts(at(arrived, transfer.toWarehouse), "onHand", 1)),
@@ -302,11 +321,7 @@ async function planReceipt(transferId, entered) {
       unchanged.length > 0 &&
       damaged.length > 0 &&
       `Refused: ${message}. Receive the damaged units and the others in two steps.`,
-    done: () => [
-      `Received ${units} of `,
-      transferLink(transferId),
-      rest > 0 ? `. ${number(rest)} still in transit.` : ". It is complete.",
-    ],
+    done: async () => [`Received ${units} of `, transferLink(transferId), ".", await restText(transferId)],
   };
 }
 
@@ -353,10 +368,12 @@ export function cancelTransfer({ transferId, fromOutside }) {
     ],
     reasons: ["SHORT_SHIPPED", "CANCELLED", "LOST"],
     async plan(data) {
-      const { lines, toWarehouse, condition } = await transferNow(transferId);
+      const transfer = await transferNow(transferId);
+      const { lines, toWarehouse, condition } = transfer;
       const lost = textOf(data, "fate") === "lost";
       return {
         steps: [{ method: "CancelTransfer", request: { transferId, lost } }],
+        basis: JSON.stringify(transfer),
         words: `${lost ? "Write off" : "Cancel"} ${counted(unitsOf(lines), "unit")}`,
         changes: [
           ...(await shifts(at(lines, toWarehouse), "incoming", -1)),

@@ -1,4 +1,7 @@
-"""Starts Debian's Chromium with Playwright, and has the helpers that the tests of web pages share."""
+"""Starts Debian's Chromium with Playwright, and has the helpers that the tests of web pages share.
+
+If HOLDFAST_FIREFOX names a program, such as firefox-esr, the tests use that instead, through WebDriver BiDi.
+"""
 
 import json
 import os
@@ -12,6 +15,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "interop"))
 import tools
 
 PROGRAM = shutil.which(os.environ.get("HOLDFAST_CHROMIUM", "chromium"))
+FIREFOX = os.environ.get("HOLDFAST_FIREFOX")
 PACKAGES = ("playwright==1.66.1", "greenlet==3.5.6")
 TIMEOUT_SECONDS = 60
 
@@ -35,6 +39,9 @@ class Browser:
         from playwright.sync_api import sync_playwright  # noqa: PLC0415
 
         self.playwright = sync_playwright().start()
+        if FIREFOX:
+            self.chromium = self.playwright.firefox.launch(channel="moz-firefox", executable_path=shutil.which(FIREFOX))
+            return
         self.chromium = self.playwright.chromium.launch(
             executable_path=PROGRAM, chromium_sandbox=os.geteuid() != 0, args=["--disable-gpu", "--disable-quic"]
         )

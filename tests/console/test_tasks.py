@@ -269,12 +269,11 @@ class Desktop(Case):
         )
 
     def test_an_order_is_cancelled(self) -> None:
-        command("Reserve", orderId=self.tag, lines=lines((self.pot, 5)))
-        command("Deduct", orderId=self.tag, lines=lines((self.pot, 2)))
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 2)))
         self.user.visit(f"#/order/{self.tag}", "Cancel order")
         self.user.press("Cancel order")
         self.user.fill(reason="CUSTOMER_CANCELLED")
-        self.preview("Held by this order in Hamburg 3 0", "On hand in Hamburg 18 20", "also restocks 2 sold units")
+        self.preview("On hand in Hamburg 18 20", "Sold units go back on sale")
         self.apply("Cancel order", "was cancelled")
         self.assertEqual(level(self.pot, "onHand", "reserved"), [20, 0])
 
@@ -642,7 +641,7 @@ class Guards(Case):
         self.preview("20 30")
         command("ReceiveTransfer", transferId=self.tag, lines=lines((self.pot, 1)))
         user.press("Receive 10 units", "dialog")
-        user.sees("Refused", "dialog .told")
+        user.sees("only 9 in transit", "dialog .told")
         self.assertEqual(level(self.pot, "onHand", "damaged", "incoming"), [21, 0, 9])
 
     def test_a_move_needs_available_units_and_another_warehouse(self) -> None:
@@ -661,7 +660,7 @@ class Guards(Case):
         self.preview("Held by this order")
         command("Deduct", orderId=self.tag)
         self.user.press("Cancel order", "dialog .preview")
-        self.user.sees("Refused", "dialog .told")
+        self.user.sees("This order has shipped", "dialog .told")
         self.assertEqual(level(self.pot), [15])
 
     def test_a_late_payment_confirms_a_released_order(self) -> None:
@@ -687,17 +686,16 @@ class Guards(Case):
         self.apply("Post 2 differences", "was posted")
         self.assertEqual(level(self.pot) + level(self.mug), [19, 5])
 
-    def test_cancelling_a_partly_shipped_order_previews_a_later_shipment(self) -> None:
+    def test_an_order_is_not_cancelled_after_a_part_has_shipped(self) -> None:
         command("Reserve", orderId=self.tag, lines=lines((self.pot, 5)))
-        command("Deduct", orderId=self.tag, lines=lines((self.pot, 2)))
         self.user.visit(f"#/order/{self.tag}", "Cancel order")
         self.user.press("Cancel order")
         self.user.fill(reason="NOT_PAID")
-        self.preview("18 20")
-        command("Deduct", orderId=self.tag)
+        self.preview("Held by this order in Hamburg 5 0")
+        command("Deduct", orderId=self.tag, lines=lines((self.pot, 2)))
         self.user.press("Cancel order", "dialog .preview")
-        self.user.sees("15 20", "dialog .preview")
-        self.assertEqual(level(self.pot), [15])
+        self.user.sees("use “Cancel the rest”", "dialog .told")
+        self.assertEqual(level(self.pot, "onHand", "reserved"), [18, 3])
 
     def test_a_double_click_or_a_held_key_does_not_skip_the_preview(self) -> None:
         self.user.visit(f"#/stock/{self.pot}", "Adjust")

@@ -44,9 +44,12 @@ class User:
         self.page = page
         self.has_pointer = has_pointer
         self.sent: list[dict[str, Any]] = []
-        self._devtools = page.tab.context.new_cdp_session(page.tab)
         # Simulated keys carry their own times, far from those of real keys, so the machine's speed does not matter.
         self._key_time = time.time() + 86400
+
+    @functools.cached_property
+    def _devtools(self) -> Any:
+        return self.page.tab.context.new_cdp_session(self.page.tab)
 
     def lose_first_replies(self) -> None:
         """From now on the node executes each command, but its reply arrives only when the console retries."""

@@ -1,0 +1,295 @@
+#!/usr/bin/python3
+"""Two users do the same work at once, while the shop sells."""
+
+import concurrent.futures
+import json
+import re
+import threading
+import time
+from typing import ClassVar
+
+from task_table import ADDS, ASKS, NO_STOCK, SAMPLE_DATA, TASKS, TaskCase, tasks_in_source
+from team_case import HAMBURG, MUNICH, OUT_OF_DATE, TeamCase
+from user import User
+
+import harness
+
+PARTS = ("onHand", "reserved", "confirmed", "damaged", "inspection", "incoming", "blocked")
+
+
+class Table(harness.TestCase):
+    def test_it_knows_every_task(self) -> None:
+        self.assertEqual(tasks_in_source(), {*TASKS, SAMPLE_DATA})
+
+
+class EveryTask(TaskCase):
+    def quantities(self) -> dict[tuple[str, int, str], int]:
+        levels = self.call("ListStock", skuPrefix=self.sku)["stocks"]
+        return {(each["sku"], each["warehouse"], part): each[part] for each in levels for part in PARTS}
+
+    def state(self) -> object:
+        order = self.call("GetOrder", orderId=self.tag).get("order")
+        return self.quantities(), order, self.call("ListCountLines", countId=self.tag)["lines"]
+
+    def check_previewed_difference(self, preview: str, before: dict[tuple[str, int, str], int]) -> None:
+        differences = {key: value - before[key] for key, value in self.quantities().items() if value != before[key]}
+        previewed = {}
+        for label, place, by in re.findall(r"(On hand|Damaged)(?: in (\w+))? \d+ \d+ \((.\d+)\)", preview):
+            key = (self.sku, MUNICH if place == "Munich" else HAMBURG, "onHand" if label == "On hand" else "damaged")
+            previewed[key] = int(by.replace("\u2212", "-"))
+        self.assertTrue(previewed, preview)
+        self.assertEqual(differences, previewed)
+
+    def check(self, name: str) -> None:
+        task, ann, bob = TASKS[name], self.user("ann"), self.user("bob")
+        self.give(task)
+        for user in (ann, bob):
+            user.visit(self.filled(task.address), "")
+            user.page.settled("0")
+            self.reach_preview(user, task)
+        preview = " ".join(bob.page.text("dialog .preview").split())
+        untouched = self.state()
+        self.apply(ann)
+        before, quantities = self.state(), self.quantities()
+        if name not in ("cancelCount", "rejectAdjustment"):
+            self.assertNotEqual(before, untouched)
+        self.confirm(bob)
+        answer = bob.page.wait("document.querySelector('dialog .told')?.textContent || window.notices.shift()")
+        if task.second == ADDS:
+            self.check_previewed_difference(preview, quantities)
+        else:
+            self.assertEqual(self.state(), before, answer)
+        if task.second == ASKS:
+            self.assertIn(OUT_OF_DATE, answer)
+
+    def test_the_second_user_is_asked_or_gets_the_previewed_difference(self) -> None:
+        for name in (name for name, task in TASKS.items() if task.second != NO_STOCK):
+            with self.subTest(name):
+                self.check(name)
+            self.doCleanups()
+
+    def test_a_plan_for_a_document_cannot_omit_its_basis(self) -> None:
+        plan = "{steps: [{method: 'Deduct', request: {orderId: 'o'}}]}"
+        check = f"import('/console/forms/review.js').then((review) => review.checkSteps({plan}, '')).catch(String)"
+        self.assertIn("needs a basis", self.user("ann").page.run(check))
+
+
+class BusySku(TaskCase):
+    def test_it_is_adjusted_received_and_shipped_at_the_first_attempt(self) -> None:
+        ann, stop = self.user("ann"), threading.Event()
+        self.stock(100000)
+        self.expect(30)
+        self.command("Reserve", orderId=self.tag, lines=self.lines(6))
+
+        def keep_selling() -> int:
+            started, sales = time.monotonic(), 0
+            while not stop.wait(max(0, started + sales / 20 - time.monotonic())):
+                self.sell(1)
+                sales += 1
+            print(f"{sales} sales, {sales / (time.monotonic() - started):.1f} a second")
+            return sales
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            selling = pool.submit(keep_selling)
+            try:
+                for name in ("adjustStock", "receiveTransfer", "shipOrder"):
+                    ann.visit(self.filled(TASKS[name].address), TASKS[name].button)
+                    self.reach_preview(ann, TASKS[name])
+                    previewed = self.on_hand()
+                    harness.wait_until(lambda at=previewed: self.on_hand() < at, "a sale follows the preview")
+                    self.apply(ann)
+            finally:
+                stop.set()
+        self.assertEqual(self.on_hand(), 100000 + 3 + 2 - 2 - selling.result())
+
+
+class Counts(TeamCase):
+    def open_count(self, on_hand: int, *users: User) -> None:
+        self.stock(on_hand)
+        self.command("OpenCount", countId=self.tag)
+        for user in users:
+            user.visit(f"#/count/{self.tag}", "Enter quantities")
+
+    def scan(self, user: User, sku: str, times: int, total: int) -> None:
+        for _ in range(times):
+            user.enter(sku)
+        user.quantity(f"Quantity of {sku}", total)
+
+    def type_total(self, user: User, total: int, sku: str = "") -> None:
+        user.enter(sku or self.sku)
+        user.type(f"[aria-label='Quantity of {sku or self.sku}']", total)
+
+    def counted(self, count: str = "") -> dict[str, int]:
+        return {
+            line["sku"]: line["counted"] for line in self.call("ListCountLines", countId=count or self.tag)["lines"]
+        }
+
+    def between_scans(self, user: User, method: str, **request: object) -> None:
+        """The browser only estimates the ledger's time, so this keeps a distance from the scans on both sides."""
+        now = "import('/console/live.js').then(({ledgerNow}) => ledgerNow())"
+        scanned = user.page.run(now)
+        harness.wait_until(lambda: time.time() * 1000 > scanned + 2, "the last scan is in the past")
+        self.command(method, **request)
+        booked = time.time() * 1000
+        harness.wait_until(lambda: user.page.run(now) > booked + 2, "the command is in the browser's past")
+
+    def test_the_second_shelf_does_not_replace_the_first(self) -> None:
+        ann, bob = self.user("ann"), self.user("bob")
+        self.open_count(55, ann, bob)
+        for user, total in ((ann, 30), (bob, 25)):
+            self.type_total(user, total)
+            user.press("Submit 1 SKU")
+            user.sees(f"{self.sku} {total}", "dialog .preview")
+        self.apply(ann, "Submitted")
+        self.confirm(bob)
+        bob.sees("Choose whether to add or to replace", "dialog .told")
+        self.inspect(bob, "count-add-or-replace")
+        bob.choose("Add")
+        self.preview(bob, "30 55")
+        self.apply(bob, "Submitted")
+        self.assertEqual(self.counted(), {self.sku: 55})
+
+    def test_a_sale_between_scans_needs_a_recount_but_a_hold_does_not(self) -> None:
+        ann, held = self.user("ann"), f"{self.tag}-MUG"
+        self.command("SetStock", sku=held, onHand=2)
+        self.open_count(10, ann)
+        self.scan(ann, self.sku, 6, 6)
+        self.scan(ann, held, 1, 1)
+        self.command("Reserve", orderId=f"{self.tag}-hold", lines=[{"sku": held, "quantity": 1}])
+        self.between_scans(ann, "DeductNow", orderId=self.tag, lines=self.lines(3))
+        self.scan(ann, self.sku, 4, 10)
+        self.scan(ann, held, 1, 2)
+        ann.press("Submit 2 SKUs")
+        ann.sees(f"units moved during the counting: {self.sku}.", "dialog .preview")
+        self.inspect(ann, "count-leaves-out")
+        self.apply(ann, "Submitted 1 SKU")
+        self.assertEqual(self.counted(), {held: 2})
+        ann.sees("Recount needed")
+        self.inspect(ann, "count-recount")
+
+        ann.type(f"[aria-label='Quantity of {self.sku}']", 7)
+        ann.press("Submit and post")
+        self.confirm(ann)
+        ann.sees("Post 0 differences", "dialog .preview")
+        self.assertEqual(self.counted(), {held: 2, self.sku: 7})
+
+    def test_a_difference_that_was_adjusted_is_questioned(self) -> None:
+        ann, bob = self.user("ann"), self.user("bob")
+        self.open_count(7, ann)
+        self.command("SubmitCount", countId=self.tag, lines=self.lines(9))
+        ann.press("Review and post")
+        ann.sees("7 9 (+2)", "dialog .preview")
+        bob.start(f"#/stock/{self.sku}", "Adjust")
+        bob.fill(units=2, reason="FOUND")
+        self.preview(bob, f"The open count {self.tag} already has this SKU: 9 counted")
+        self.inspect(bob, "adjust-open-count")
+        bob.tick("dialog [name=isChecked]")
+        self.apply(bob, "9 on hand now")
+        self.confirm(ann)
+        ann.sees("was adjusted after it was counted: +2 as FOUND by bob", "dialog .preview")
+        self.inspect(ann, "post-adjusted")
+        self.confirm(ann)
+        self.assertEqual(ann.page.settled("document.querySelector('dialog [name=isChecked]').validity.valid"), False)
+        self.assertEqual(self.on_hand(), 9)
+
+
+class Documents(TeamCase):
+    def test_the_second_receipt_is_asked_again_and_told_the_real_rest(self) -> None:
+        ann, bob = self.user("ann"), self.user("bob")
+        self.expect(30)
+        for user in (ann, bob):
+            user.start(f"#/transfer/{self.tag}", "Receive")
+            user.fill(arrived0=10)
+            self.preview(user, "20 units stay in transit")
+        self.apply(ann, "20 still in transit")
+        self.confirm(bob)
+        bob.sees(OUT_OF_DATE, "dialog .told")
+        bob.sees("10 units stay in transit", "dialog .preview")
+        self.inspect(bob, "receipt-out-of-date")
+        self.assertEqual(self.on_hand(), 10)
+        self.apply(bob, "10 still in transit")
+
+    def test_a_partly_shipped_order_offers_to_cancel_the_rest(self) -> None:
+        ann = self.user("ann")
+        self.stock(20)
+        self.command("Reserve", orderId=self.tag, confirm=True, lines=self.lines(5))
+        self.command("Deduct", orderId=self.tag, lines=self.lines(2))
+        ann.start(f"#/order/{self.tag}", "Cancel the rest")
+        self.assertNotIn("Cancel order", ann.buttons())
+        ann.fill(reason="NOT_PAID")
+        self.preview(ann, "3 0", "2 shipped units stay sold")
+        self.inspect(ann, "cancel-the-rest")
+        self.apply(ann, "is closed")
+        self.assertEqual(self.call("GetStock", sku=self.sku)["stock"]["available"], 18)
+
+    def test_a_whole_return_lists_its_lines(self) -> None:
+        ann = self.user("ann")
+        self.stock(10)
+        self.command("DeductNow", orderId=self.tag, lines=self.lines(3))
+        ann.start(f"#/order/{self.tag}", "Take return")
+        ann.fill(units0=0)
+        self.is_told(ann, "Enter a quantity for at least one SKU")
+        ann.fill(units0=3)
+        self.preview(ann, "7 10")
+        with ann.page.tab.expect_request("**/ReturnOrder") as sent:
+            self.apply(ann, "Returned 3 units")
+        self.assertEqual(json.loads(sent.value.post_data)["lines"], [{"sku": self.sku, "warehouse": 1, "quantity": 3}])
+
+    def test_a_reason_must_not_contradict_the_direction(self) -> None:
+        ann = self.user("ann")
+        self.stock(20)
+        self.command("ShipTransfer", transferId=self.tag, toWarehouse=MUNICH, lines=self.lines(5))
+        ann.start(f"#/transfer/{self.tag}", "Cancel the rest")
+        ann.fill(reason="LOST")
+        self.is_told(ann, "does not write the units off")
+        ann.choose("Lost in transit")
+        self.preview(ann)
+        self.apply(ann, "is closed")
+        ann.start(f"#/stock/{self.sku}", "Adjust")
+        ann.fill(units=2, reason="lost")
+        self.is_told(ann, "but this adds units")
+        ann.choose("Remove")
+        ann.fill(reason="FOUND")
+        self.is_told(ann, "but this removes units")
+        ann.fill(reason="LOST")
+        self.preview(ann)
+        self.apply(ann, "13 on hand now")
+
+
+class UnnamedWarehouse(TeamCase):
+    warehouses: ClassVar[dict[int, str]] = {}
+
+    def test_sample_data_is_loaded_once_and_its_warehouse_stays_in_use(self) -> None:
+        ann, bob = self.user("ann"), self.user("bob")
+        for user in (ann, bob):
+            user.start("#/overview", "Load sample data")
+            self.preview(user)
+        self.apply(ann, "was loaded")
+        self.confirm(bob)
+        bob.sees("Refused", "dialog .told")
+        self.assertEqual(self.on_hand("SAMPLE-TRAY"), 22)
+
+        ann.start("#/warehouses", "Add warehouse")
+        self.assertEqual(ann.page.wait("document.querySelector('dialog [name=number]').value"), "2")
+        ann.fill(name="Store", number=1)
+        self.preview(ann, "Warehouse 1 already has stock")
+        self.inspect(ann, "add-warehouse")
+        ann.press("Back", "dialog")
+        ann.fill(number=2)
+        self.preview(ann)
+        self.apply(ann, "Store was saved")
+        ann.sees("Store")
+        for address, button, field, expected in (
+            ("#/orders", "New order", "warehouse", ["1", "2", "other"]),
+            ("#/transfers", "Move stock", "from", ["1", "2", "other"]),
+            ("#/order/sample-1010", "Take return", "to", ["0", "1", "2"]),
+        ):
+            ann.start(address, button)
+            select = f"document.querySelector('dialog [name={field}]')"
+            self.assertEqual(ann.page.wait(f"[...{select}.options].map(({{value}}) => value)"), expected)
+            self.assertEqual(ann.page.run(f"{select}.value"), expected[0])
+            ann.press("Close", "dialog")
+
+
+if __name__ == "__main__":
+    harness.main()
