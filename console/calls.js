@@ -2,7 +2,7 @@
 //
 // Both speak the Connect protocol with JSON: a verdict of the ledger travels in a 200, and everything else is a CallError.
 
-import { logIn } from './session.js';
+import { hasEnded, logIn, ownName } from './session.js';
 
 /** @typedef {import('./messages.d.ts').CommandResult} CommandResult */
 /** @typedef {import('./messages.d.ts').Read} Read */
@@ -14,6 +14,8 @@ const ATTEMPT_TIMEOUT_MS = 10000;
 /** How long a command is sent again before somebody is asked. */
 const COMMAND_PATIENCE_MS = 20000;
 const MAX_KEPT_WARNINGS = 1000;
+/** The result of a call after the session has ended: nothing may be sent for, or shown to, the next user. */
+const NEVER = new Promise(() => {});
 
 /** No verdict came. `code` is Connect's, or 'unreachable': no node has answered. */
 export class CallError extends Error {
@@ -59,6 +61,9 @@ export function failureOf(response, body) {
  * @returns {Promise<any>}
  */
 async function call(method, request, timeoutMs, signal) {
+  if (hasEnded()) {
+    return NEVER;
+  }
   const ended = AbortSignal.timeout(timeoutMs + GRACE_MS);
   /** @type {Response} */
   let response;
@@ -77,11 +82,17 @@ async function call(method, request, timeoutMs, signal) {
       throw error;
     });
   } catch (error) {
+    if (hasEnded()) {
+      return NEVER;
+    }
     signal?.throwIfAborted();
     throw new CallError('unreachable', ended.aborted ? `no response within ${timeoutMs / 1000} s` : 'the node is not responding', false);
   }
   if (response.status === 401) {
     logIn();
+  }
+  if (hasEnded()) {
+    return NEVER;
   }
   if (!response.ok || body === null) {
     throw failureOf(response, body);
@@ -278,9 +289,9 @@ export async function send(command, onWait) {
   return outcome.verdict === 'OK' ? { ...outcome, failedLines: [...(command.warnings ?? []), ...outcome.failedLines] } : outcome;
 }
 
-/* ---- commands without an answer, kept while this tab lives: over a reload of the page, too ---- */
+/* ---- commands without an answer, kept for their user while this tab lives: over a reload or a logout, too ---- */
 
-const KEPT = 'holdfast.unanswered';
+const KEPT = ownName('holdfast.unanswered');
 const KEPT_MOST = 20;
 
 /** @returns {Command[]} */

@@ -30,9 +30,6 @@ import { CallError, failureOf, status as askStatus } from './calls.js';
  * @property {string} trouble why they are not
  */
 
-/** On which the shared worker tells its news. */
-export const CHANNEL = 'holdfast';
-
 /** These events repeat the row that caused them, and are not in the history. */
 const REPEATING_OPS = new Set(['SOLD_OUT', 'BACK_IN_STOCK']);
 

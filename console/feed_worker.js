@@ -1,12 +1,12 @@
-// The feed as a worker that all tabs of one node share. It lives as long as one of them.
-import { CHANNEL, startFeed } from './feed.js';
+// The feed as a worker that all tabs of one node and user share. It lives as long as one of them.
+import { startFeed } from './feed.js';
 
 /** A tab answers all news with the warehouses that it needs, so one that stays silent was closed. */
 const SILENT_TAB_MS = 10000;
 
 /** @type {Map<MessagePort, {warehouses: number[], at: number}>} */
 const tabs = new Map();
-const channel = new BroadcastChannel(CHANNEL);
+const channel = new BroadcastChannel(self.name);
 const watch = startFeed(
   (news) => channel.postMessage(news),
   () => true,

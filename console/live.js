@@ -1,6 +1,7 @@
 // News of the ledger and the node for this tab, from the feed that all tabs share.
 import { status as readStatus } from './calls.js';
-import { CHANNEL, startFeed } from './feed.js';
+import { startFeed } from './feed.js';
+import { ownName } from './session.js';
 
 /** @typedef {import('./feed.js').News} News */
 /** @typedef {import('./feed.js').Health} Health */
@@ -65,8 +66,9 @@ export function follow(listener) {
     followHere();
     return;
   }
-  new BroadcastChannel(CHANNEL).addEventListener('message', (event) => take(event.data));
-  const worker = new SharedWorker(workerAddress(), { type: 'module', name: 'holdfast' });
+  const name = ownName('holdfast'); // a stream keeps the roles of the user who opened it
+  new BroadcastChannel(name).addEventListener('message', (event) => take(event.data));
+  const worker = new SharedWorker(workerAddress(), { type: 'module', name });
   tellFeed = (warehouses) => worker.port.postMessage(warehouses);
   worker.addEventListener('error', followHere, { once: true });
 }

@@ -1,9 +1,11 @@
 // Logging in: the node checks the token, and keeps it in a cookie that no script can read.
 import { byId, fill } from './dom.js';
+import { endLogout, takeRestartReason } from './session.js';
 
 const form = /** @type {HTMLFormElement} */ (byId('login'));
 const outcome = byId('outcome');
 byId('unloaded').remove();
+fill(outcome, takeRestartReason());
 
 /** Scripts cannot read the token's cookie, so a request has to show that the browser sends it. @returns {Promise<boolean>} */
 async function hasCookies() {
@@ -19,6 +21,7 @@ async function logIn(token) {
     }
     const response = await fetch('/login', { headers, cache: 'no-store' });
     if (response.ok) {
+      endLogout();
       return (await hasCookies())
         ? ''
         : 'The login cookie was not stored. Allow cookies for this site, and use HTTPS if the node does. Also check that access control is on, and that no proxy removes cookies.';
@@ -35,6 +38,7 @@ form.addEventListener('submit', async (event) => {
   const failure = await logIn(token);
   fill(outcome, failure);
   if (failure === '') {
-    location.replace('/');
+    history.replaceState(null, '', `/${location.hash}`); // keeps the address that was opened
+    location.reload();
   }
 });

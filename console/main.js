@@ -37,8 +37,8 @@ import { Refresher } from './refresher.js';
 import { expireReports } from './reports/reader.js';
 import { deliver, listenToScanner, unlessScanned } from './scanning/scanner.js';
 import { reminders, showReminders } from './scanning/unsent.js';
-import { loadScope, ownWarehouses } from './scope.js';
-import { showUser } from './session.js';
+import { expireScope, loadScope, ownWarehouses } from './scope.js';
+import { hasEnded, showUser, takeRestartReason } from './session.js';
 import { expireWarehouses, loadWarehouses, warehouseNumber } from './warehouse_names.js';
 import { countDown, counted } from './words.js';
 
@@ -87,6 +87,9 @@ const refresher = new Refresher(
     await page?.refresh(signal);
   },
   (error) => {
+    if (error instanceof CallError && error.code === 'permission_denied') {
+      expireScope(); // the retry finds out whether the roles have changed
+    }
     trouble.hidden = error === null;
     const isRefusal = error instanceof CallError && !error.isPassing;
     fill(trouble, error && (isRefusal ? `Not available: ${error.message}.` : `This page may be out of date: ${error.message}. Retrying…`));
@@ -124,6 +127,9 @@ async function openByNumber({ path, query }) {
 }
 
 async function open() {
+  if (hasEnded()) {
+    return;
+  }
   const address = parse(location.hash);
   const name = address?.path[0] || 'overview';
   const [make, menu] = Object.hasOwn(pages, name) ? pages[name] : [];
@@ -147,7 +153,7 @@ async function open() {
   page = make(address, again);
   const opened = page;
   await Promise.race([refresher.now(), new Promise((done) => setTimeout(done, SWAP_MS))]);
-  if (page !== opened) {
+  if (page !== opened || hasEnded()) {
     return; // somebody has gone on
   }
   document.title = `${page.title} · Holdfast`;
@@ -224,6 +230,10 @@ async function onSearched(event) {
 
 /** @param {import('./feed.js').News} news */
 function onNews(news) {
+  if (hasEnded()) {
+    return;
+  }
+  loadScope().catch(() => refresher.soon()); // a refresh reports the failure
   if (health.status) {
     noteLeader(health.status);
   }
@@ -264,6 +274,10 @@ whenChanged(onChanged);
 follow(onNews);
 setInterval(() => countDown(ledgerNow()), 1000);
 offerUnconfirmed();
+const reason = takeRestartReason();
+if (reason !== '') {
+  warn(reason);
+}
 // Pages need the warehouses' names, the user's scope and the ledger version. If they cannot be read, the first refresh reports the failure.
 void Promise.allSettled([loadWarehouses(), loadScope(), loadStatus()]).then(() => {
   offerPages();

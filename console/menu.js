@@ -4,6 +4,7 @@ import { byId, el, fill, set } from "./dom.js";
 import { supportsLots } from "./lots/records.js";
 import { COSTLY_REST_MS } from "./pacing.js";
 import { readAll } from "./paging.js";
+import { mayStockSome } from "./scope.js";
 
 const MAX_COUNTED = 99;
 const COUNT_EVERY_MS = 5000;
@@ -26,9 +27,10 @@ export function markPage(page) {
   }
 }
 
-/** Hides the pages that the ledger version lacks. */
+/** Hides the pages that the ledger version or the user's roles lack. */
 export function offerPages() {
   byId("lots").hidden = !supportsLots();
+  byId("import").hidden = !mayStockSome();
 }
 
 export function listenToMenu() {

@@ -12,7 +12,7 @@ import { warn } from "../notices.js";
 import { offerToPage, takeScans } from "../scanning/scanner.js";
 import { resumeForm, storeForm } from "../scanning/stored_form.js";
 import { showReminders, unsentText } from "../scanning/unsent.js";
-import { userName } from "../session.js";
+import { ownName, userName } from "../session.js";
 import { counted, nameText } from "../words.js";
 import { checkField, field, fieldRow, Question, Slip, textOf, wordField } from "./fields.js";
 import { canForce, forceFields, Shortage } from "./force.js";
@@ -75,7 +75,7 @@ import { checkSteps, doubtsAbout } from "./review.js";
  * @property {(data: FormData) => Promise<Plan>} plan reads the current values; throws a Slip for invalid input
  */
 
-const ACTOR_KEY = "holdfast.actor";
+const ACTOR_KEY = ownName("holdfast.actor");
 const MAX_CHANGES_SHOWN = 200;
 /** A node accepts 4 MiB, and 10,000 commands in a batch. */
 const MAX_REQUEST_BYTES = 4000000;

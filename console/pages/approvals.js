@@ -3,9 +3,10 @@ import { itemColumn, warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
 import { heading, panel, primaryAction } from '../page.js';
 import { readAll } from '../paging.js';
+import { mayStockSome } from '../scope.js';
 import { Selection } from '../selection.js';
 import { Table } from '../table.js';
-import { approveAdjustment, approveMany, commandLabel, commandText, rejectAdjustment } from '../tasks/approvals.js';
+import { approveAdjustment, approveMany, commandLabel, commandText, mayApprove, mayReject, rejectAdjustment } from '../tasks/approvals.js';
 import { change, left, name, number } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
@@ -31,9 +32,9 @@ const columns = [
       el(
         'span',
         {},
-        el('button', { type: 'button', onclick: () => approveAdjustment(row) }, 'Approve'),
+        mayApprove(row) && el('button', { type: 'button', onclick: () => approveAdjustment(row) }, 'Approve'),
         ' ',
-        el('button', { type: 'button', class: 'quiet', onclick: () => rejectAdjustment(row) }, 'Reject'),
+        mayReject(row) && el('button', { type: 'button', class: 'quiet', onclick: () => rejectAdjustment(row) }, 'Reject'),
       ),
   },
 ];
@@ -61,7 +62,7 @@ export function approvalsPage() {
   selection.follow(table);
   return {
     title: 'Approvals',
-    node: el('div', {}, heading('Approvals', table.saver, approve), panel([table.finder], selection.allBox, table.node)),
+    node: el('div', {}, heading('Approvals', table.saver, mayStockSome() && approve), panel([table.finder], selection.allBox, table.node)),
     async refresh(signal) {
       const { rows, next } = await readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal);
       table.setPartial(next !== '' && { advice: ['For all of them, run ', el('code', {}, 'holdfast stock waiting'), '.'] });

@@ -14,6 +14,7 @@ import { LOT_CHECK } from "../lots/unverified.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
+import { mayStockSome } from "../scope.js";
 import { Table } from "../table.js";
 import { cancelCount, openCount, submitAndPost, submitCount } from "../tasks/counts.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -66,7 +67,7 @@ export function countsPage(address, again) {
     node: el(
       "div",
       {},
-      heading("Counts", table.saver, resumable("open", primaryAction("Open count", "n", openCount))),
+      heading("Counts", table.saver, mayStockSome() && resumable("open", primaryAction("Open count", "n", openCount))),
       panel([table.finder], list.node),
     ),
     refresh: (signal) => list.show("ListCounts", "counts", {}, signal),
@@ -168,7 +169,7 @@ function factsOf(count) {
 
 /** The parts of the page that need the count's warehouse. @param {Count} count @param {Address} address @param {() => void} again */
 function countParts(count, address, again) {
-  const entry = count.state === "OPEN" ? entryForm(count) : undefined;
+  const entry = count.state === "OPEN" && mayStockSome(count.warehouse) ? entryForm(count) : undefined;
   const table = new Table(
     `Count ${nameText(count.countId)}`,
     lineColumns(count, entry?.editor, () => entry?.node.hidden === false),
@@ -197,6 +198,7 @@ export function countPage(address, again) {
   const cancel = action("Cancel count", "", () => parts?.editor && cancelCount(countId, parts.editor.draft));
   /** @type {ReturnType<typeof countParts> | undefined} */
   let parts;
+  let isOpen = false;
   cancel.hidden = true;
   return {
     title: `Count ${nameText(countId)}`,
@@ -205,10 +207,11 @@ export function countPage(address, again) {
       /** @type {import('../messages.d.ts').GetCountResponse} */
       const { count } = await read("GetCount", { countId }, signal);
       fill(head, count ? factsOf(count) : el("p", {}, "Count not found. It may have been purged."));
-      cancel.hidden = count?.state !== "OPEN";
+      isOpen = count?.state === "OPEN";
+      cancel.hidden = !isOpen || !mayStockSome(count?.warehouse);
       if (count && parts === undefined) {
         const sku = address.query.get("lots");
-        if (sku && count.state === "OPEN" && !count.totals?.counted) {
+        if (sku && !cancel.hidden && !count.totals?.counted) {
           await listLikelyLots(draftOf(count), { sku, warehouse: count.warehouse }, signal);
         }
         parts = countParts(count, address, again);
@@ -224,6 +227,6 @@ export function countPage(address, again) {
         signal,
       );
     },
-    heeds: () => !cancel.hidden, // other people's submissions write no history
+    heeds: () => isOpen, // other people's submissions write no history
   };
 }

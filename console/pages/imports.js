@@ -7,6 +7,7 @@ import { FileForm } from "../imports/file_form.js";
 import { stockValueSection } from "../imports/stock_value.js";
 import { snapshotOf } from "../imports/upload.js";
 import { action, heading, mark, primaryAction, section } from "../page.js";
+import { mayStockSome } from "../scope.js";
 import { Table } from "../table.js";
 import { importFile } from "../tasks/imports.js";
 import { rememberedImports, undoImport } from "../tasks/undo.js";
@@ -48,6 +49,10 @@ const leftoverColumns = [
 
 /** @returns {import('../page.js').Page} */
 export function importsPage() {
+  if (!mayStockSome()) {
+    const node = el("div", {}, heading("Import"), el("p", { class: "empty" }, "Not available with your role."));
+    return { title: "Import", node, refresh: async () => {} };
+  }
   const imports = new Table(
     "Imports",
     importColumns,

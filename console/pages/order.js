@@ -7,6 +7,7 @@ import { historyTable } from '../history.js';
 import { lotsColumn } from '../lots/records.js';
 import { action, facts, heading, resumable, section } from '../page.js';
 import { readAll } from '../paging.js';
+import { maySellLines } from '../scope.js';
 import { Table } from '../table.js';
 import * as tasks from '../tasks/orders.js';
 import { left, name, nameText, number, time } from '../words.js';
@@ -63,6 +64,11 @@ const actions = [
   ['Cancel order', 'x', tasks.cancelOrder, (order) => tasks.heldLines(order).length + tasks.returnableLines(order).length > 0 && !tasks.isPartlyShipped(order)],
 ];
 
+/** A return needs a role only where its units arrive. @param {(typeof actions)[number]} entry @param {Order} order */
+function isOffered([, , task, fits], order) {
+  return fits(order) && (task === tasks.returnOrder ? tasks.returnPlaces(order).length > 0 : maySellLines(order.lines, order.channel));
+}
+
 /** The tasks that keep a draft. @type {Record<string, string>} */
 const taskNames = { Ship: 'ship', 'Record shipment': 'record', 'Take return': 'return' };
 
@@ -75,7 +81,7 @@ export function orderPage(address) {
   const lines = new Table(`Lines of order ${nameText(orderId)}`, columns, (line) => `${line.warehouse} ${line.sku}`, 'This order has no lines.');
   const history = historyTable(`History of order ${nameText(orderId)}`, ['Reference']);
   const buttons = actions.map(([label, key, task]) => resumable(taskNames[label] ?? '', action(label, key, () => order && task(order))));
-  const offer = () => buttons.forEach((button, i) => (button.hidden = !order || !actions[i][3](order)));
+  const offer = () => buttons.forEach((button, i) => (button.hidden = !order || !isOffered(actions[i], order)));
   offer();
   const content = el('div', {}, head, section('Lines', [lines.saver], lines.node), section('History', [history.saver], history.node));
   const missing = el('p', { class: 'empty', hidden: true }, 'Order not found. Closed orders are purged after their retention period.');

@@ -15,7 +15,7 @@ import { DayChart, salesSeries, tile } from "../reports/charts.js";
 import { topBars } from "../reports/kinds.js";
 import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
 import { readSummary, ReportTimeout } from "../reports/reader.js";
-import { mayStock, ownWarehouses } from "../scope.js";
+import { mayStock, mayStockSome, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
 import { heldLines } from "../tasks/orders.js";
 import { keyText, unitsOf } from "../tasks/levels.js";
@@ -427,7 +427,7 @@ function firstSteps() {
       mayStock("", 0) &&
       step(action("Load sample data", "", loadSampleData), "Try the console with a small tea shop."),
   ];
-  return section("There is no stock yet", [], el("ul", { class: "steps plain" }, steps));
+  return section("There is no stock yet", [], mayStockSome() && el("ul", { class: "steps plain" }, steps));
 }
 
 /** @typedef {{refresh: (signal: AbortSignal) => Promise<unknown>}} Refreshable */
@@ -459,8 +459,9 @@ export function overviewPage(address, again) {
   const filter = filterForm(address, again, [...periodChoice(address, DAYS), warehouseChoice(address)]);
   const tools = [
     filter,
-    action("Move stock", "m", () => moveStock()),
-    primaryAction("Expect delivery", "d", () => expectDelivery()),
+    ...(mayStockSome()
+      ? [action("Move stock", "m", () => moveStock()), primaryAction("Expect delivery", "d", () => expectDelivery())]
+      : []),
   ];
   const lots = lotsPart(() => chosenWarehouse(address));
   const start = firstSteps();

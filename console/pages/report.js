@@ -10,6 +10,7 @@ import { DayChart, tile } from "../reports/charts.js";
 import { kinds, timeBasisChoice } from "../reports/kinds.js";
 import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
 import { readReport, readReportRows, ReportTimeout } from "../reports/reader.js";
+import { mayStockSome } from "../scope.js";
 import { Selection } from "../selection.js";
 import { EXPORT_ADVICE, Table } from "../table.js";
 import { elapsed, number } from "../words.js";
@@ -147,7 +148,7 @@ export function reportPage(address, again) {
     node: el(
       "div",
       {},
-      heading("Reports", table.saver, task),
+      heading("Reports", table.saver, mayStockSome() && task),
       menu.node,
       el("div", { class: "toolbar" }, filter),
       el("p", { class: "note" }, kind.about),

@@ -191,12 +191,14 @@ export function stockPage(address, again) {
     byWarehouse.hidden = total.places.length < (stock ? 2 : 1);
     const where = !(byWarehouse.hidden && isImplied(key.warehouse)) && warehouseName(key.warehouse);
     fill(subtitle, [item?.name, where].filter(Boolean).join(' · '));
-    [adjust, ...ifStocked, holders, past].forEach((each) => (each.hidden = stock === undefined));
-    create.hidden = stock !== undefined;
-    addQuota.hidden = !stock || !hasLedgerVersion(5) || !mayStock(sku, key.warehouse);
+    const mayChange = mayStock(sku, key.warehouse);
+    [holders, past].forEach((each) => (each.hidden = stock === undefined));
+    [adjust, ...ifStocked].forEach((each) => (each.hidden = stock === undefined || !mayChange));
+    create.hidden = stock !== undefined || !mayChange;
+    addQuota.hidden = adjust.hidden || !hasLedgerVersion(5);
     edit.hidden = !hasItems() || !mayStock(sku, 0);
-    more.hidden = !stock && edit.hidden;
-    fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}. Set a quantity to add it.`));
+    more.hidden = adjust.hidden && edit.hidden;
+    fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}.`, mayChange && ' Set a quantity to add it.'));
     await Promise.all([lots.refresh(stock, signal), quotas.refresh(stock !== undefined, signal)]);
     if (stock) {
       history.only = activityFilter(activity.value);

@@ -11,6 +11,7 @@ import { readNamedStock } from '../named_stock.js';
 import { warn } from '../notices.js';
 import { action, heading, panel, primaryAction } from '../page.js';
 import { readAll } from '../paging.js';
+import { mayStock, mayStockSome } from '../scope.js';
 import { Selection } from '../selection.js';
 import { EXPORT_ADVICE, Table } from '../table.js';
 import { keyText } from '../tasks/levels.js';
@@ -121,12 +122,12 @@ function editPoliciesOf(address, table, selected) {
     editPolicies(`For the ${counted(selected.length, 'selected stock level')}.`, async () => selected);
     return;
   }
-  editPolicies('For all stock levels that match the filters, on all pages. To edit fewer, select their rows first.', async () => {
+  editPolicies('For all your stock levels that match the filters, on all pages. To edit fewer, select their rows first.', async () => {
     const { rows, next } = await readAll('ListStock', 'stocks', requestOf(address), MAX_ARRANGED_ROWS + 1);
     if (next !== '' || rows.length > MAX_ARRANGED_ROWS) {
       throw new Slip(`More than ${number(MAX_ARRANGED_ROWS)} stock levels match. Narrow the filters, or use holdfast import.`);
     }
-    return table.filter(rows);
+    return table.filter(rows.filter(({ sku, warehouse }) => mayStock(sku, warehouse)));
   });
 }
 
@@ -190,7 +191,7 @@ export function stocksPage(address, again) {
     el('input', { ...prefix, placeholder: 'SKU starts with', 'aria-label': 'SKU starts with', 'aria-keyshortcuts': 'f' }),
   ]);
   const policies = action('Edit policies', 'p', () => editPoliciesOf(address, table, selection.rows));
-  const tools = [table.saver, policies, action('Move stock', 'm', () => moveStock()), primaryAction('Add SKU', 'n', addSku)];
+  const tools = [table.saver, ...(mayStockSome() ? [policies, action('Move stock', 'm', () => moveStock()), primaryAction('Add SKU', 'n', addSku)] : [])];
   return {
     title: 'Inventory',
     node: el('div', {}, heading('Inventory', ...tools), panel([filter, table.finder], selection.allBox, list.node)),

@@ -11,7 +11,7 @@ import { lotsColumn } from "../lots/records.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { deliver, takeScans } from "../scanning/scanner.js";
-import { mayRead, ownWarehouses } from "../scope.js";
+import { mayRead, mayStock, mayStockSome, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
 import { cancelTransfer, expectDelivery, moveStock, receiveTransfer } from "../tasks/transfers.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -127,8 +127,7 @@ export function transfersPage(address, again) {
     ["", "In transit"],
     ["closed", "Closed"],
   ]);
-  const tools = [
-    table.saver,
+  const tasks = [
     resumable(
       "move",
       action("Move stock", "m", () => moveStock()),
@@ -143,7 +142,7 @@ export function transfersPage(address, again) {
     node: el(
       "div",
       {},
-      heading(sku ? ["Transfers of ", name(sku)] : "Transfers", ...tools),
+      heading(sku ? ["Transfers of ", name(sku)] : "Transfers", table.saver, ...(mayStockSome() ? tasks : [])),
       panel([!sku && filterForm(address, again, [states, destinationChoice(address)]), table.finder], list.node),
     ),
     async refresh(signal) {
@@ -272,6 +271,13 @@ function factsOf(transfer) {
   ]);
 }
 
+/** @param {Transfer} transfer */
+const mayReceive = ({ lines, toWarehouse }) => lines.every(({ sku }) => mayStock(sku, toWarehouse));
+
+/** @param {Transfer} transfer */
+const mayCancel = (transfer) =>
+  transfer.fromOutside ? mayReceive(transfer) : transfer.lines.every(({ sku, warehouse }) => mayStock(sku, warehouse));
+
 /** @param {Address} address @returns {import('../page.js').Page} */
 export function transferPage(address) {
   const transferId = address.path[1] ?? "";
@@ -292,7 +298,7 @@ export function transferPage(address) {
     ),
   ];
   takeScans(buttons[1], (code, at) => {
-    if (open === undefined || document.querySelector("dialog[open]")) {
+    if (open === undefined || !mayReceive(open) || document.querySelector("dialog[open]")) {
       return false;
     }
     receiveTransfer(open);
@@ -319,7 +325,8 @@ export function transferPage(address) {
       await lines.show(shown ? lineRows(shown, damaged.bySku) : []);
       signal.throwIfAborted(); // a newer refresh may have finished meanwhile
       open = transfer;
-      buttons.forEach((button) => (button.hidden = open === undefined));
+      buttons[0].hidden = !open || !mayCancel(open);
+      buttons[1].hidden = !open || !mayReceive(open);
       const closing = open ? "This id was also used by an earlier transfer, closed " : "Closed ";
       fill(
         head,

@@ -4,6 +4,7 @@ import { fieldRow, selectField, Slip, textOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { hasItems } from "../items.js";
+import { mayStock } from "../scope.js";
 import { countIdField, planCount } from "../tasks/counts.js";
 import { planPolicies } from "../tasks/policies.js";
 import { newImportId, rememberImport } from "../tasks/undo.js";
@@ -79,7 +80,7 @@ export function applySuggestions(request, selected, table) {
       }
       const wanted = forecasted.flatMap(({ sku, warehouse, reorder }) => {
         const safetyStock = request.keepSafetyStock ? undefined : Number(reorder?.suggestedSafetyStock);
-        return reorder
+        return reorder && mayStock(sku, warehouse)
           ? [{ sku, warehouse, policy: { safetyStock, lowStockThreshold: Number(reorder.suggestedLowStockThreshold) } }]
           : [];
       });

@@ -60,13 +60,8 @@ const changes = new EventTarget();
 const announce = () => changes.dispatchEvent(new Event("change"));
 addEventListener("storage", announce);
 
-let owner = userName();
-
-/** Users who share a browser do not share their scans. After a logout, an open tab still stores them for its last user. */
-function keyPrefix() {
-  owner = userName() || owner;
-  return `holdfast.draft ${JSON.stringify(owner)} `;
-}
+/** Users who share a browser do not share their scans. */
+const keyPrefix = () => `holdfast.draft ${JSON.stringify(userName())} `;
 
 /** A journal key continues with the draft's name, a line break, the time and an id. */
 const journalPrefix = () => `journal ${keyPrefix()}`;

@@ -4,6 +4,8 @@ import { el } from "../dom.js";
 import { Slip, textOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warn } from "../notices.js";
+import { mayStock } from "../scope.js";
+import { userName } from "../session.js";
 import { change, counted, name, nameText, number, word } from "../words.js";
 import { levelNotice, levelNow, levelsNow, onHandAfter, shift, subject } from "./levels.js";
 import { availableWith, sellableWith, titleOf } from "./stock.js";
@@ -13,6 +15,15 @@ import { markUndone, previewUndo } from "./undo.js";
 /** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
 
 const MAX_REFUSALS_SHOWN = 5;
+
+/** These apply in all warehouses. */
+const LOT_COMMANDS = ["put_lot", "unblock_lot"];
+
+/** @param {WaitingAdjustment} waiting */
+export const mayReject = ({ command, sku, warehouse }) => mayStock(sku, LOT_COMMANDS.includes(command) ? 0 : warehouse);
+
+/** @param {WaitingAdjustment} waiting */
+export const mayApprove = (waiting) => mayReject(waiting) && waiting.actor !== userName();
 
 /** @type {Record<string, string>} */
 const commandNames = {
@@ -67,7 +78,7 @@ async function previewOf(waiting) {
   if (waiting.command === "undo_import") {
     return previewUndo(waiting.importId);
   }
-  if (["put_lot", "unblock_lot", "set_policy"].includes(waiting.command)) {
+  if ([...LOT_COMMANDS, "set_policy"].includes(waiting.command)) {
     return {
       changes: [[subject(waiting, "Blocked units that go on sale"), "", change(waiting.change)]],
       cautions: [waiting.command !== "set_policy" && "This is its largest change. It applies in all warehouses."],

@@ -6,12 +6,13 @@ import { field, fieldRow, selectField, Slip, textOf } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
 import { termsFields, termsOf } from "../forms/order_terms.js";
 import { openTask } from "../forms/task_dialog.js";
-import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { allWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
 import { hasLedgerVersion } from "../live.js";
 import { namedLots, previewLots } from "../lots/preview.js";
 import { warn } from "../notices.js";
 import { Draft } from "../scanning/draft.js";
+import { sellingWarehouses } from "../scope.js";
 import { counted, name, nameText, number, word } from "../words.js";
 import { subject, suggestId, unitsOf } from "./levels.js";
 import { membersText, readPools } from "./pools.js";
@@ -160,8 +161,10 @@ function openForm(pools) {
   const kinds = Object.entries(KINDS)
     .filter(([, { confirm }]) => !confirm || hasLedgerVersion(4))
     .map(([kind, { label }]) => [kind, label]);
-  const warehouse = warehouseField("Warehouse", "warehouse");
-  const terms = hasLedgerVersion(5) && termsFields(pools);
+  const own = sellingWarehouses();
+  const offered = own.length > 0 ? own : allWarehouses();
+  const warehouse = warehouseField("Warehouse", "warehouse", offered[0], offered);
+  const terms = hasLedgerVersion(5) && termsFields(own.length > 0 ? [] : pools); // a pool needs all warehouses
   if (terms) {
     const pool = /** @type {HTMLSelectElement | null} */ (terms.querySelector("[name=pool]"));
     pool?.addEventListener("input", () => (warehouse.hidden = pool.value !== ""));

@@ -6,13 +6,14 @@ import { checkField, fieldRow, positiveQuantityOf, quantityField, selectField, S
 import { canForce, forcing, occurredField } from "../forms/force.js";
 import { gridPart, QuantityGrid } from "../forms/lines.js";
 import { openTask } from "../forms/task_dialog.js";
-import { usualWarehouses } from "../forms/warehouse_field.js";
+import { allWarehouses } from "../forms/warehouse_field.js";
 import { loadItems } from "../items.js";
 import { hasLedgerVersion, ledgerNow } from "../live.js";
 import { proposePicks, refuseBlockedLot } from "../lots/picking.js";
 import { namedLots, previewLots } from "../lots/preview.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
+import { mayRecord, maySellLines } from "../scope.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
 import { orderStatus } from "../terms.js";
 import { counted, name, nameText, number, someOf, timeText } from "../words.js";
@@ -48,7 +49,7 @@ const unshippedLines = (order) => (order.state === "ACTIVE" ? heldLines(order) :
 export function canRecordShipment(order) {
   const hasUnheldUnits =
     order.state === "ACTIVE" ? order.lines.some((line) => line.backordered > 0) : canConfirm(order);
-  return canForce() && hasUnheldUnits;
+  return canForce() && hasUnheldUnits && mayRecord(order.lines, order.channel);
 }
 
 /** A late payment can revive a hold that has expired or was released. @param {Order} order */
@@ -238,7 +239,8 @@ async function planCancellation(shown, order, data) {
 
 /** @param {Order} shown */
 export function cancelOrder(shown) {
-  const canBackdate = hasLedgerVersion(5) && returnableLines(shown).length > 0;
+  const mayBackdate = maySellLines(shown.lines, "") || mayRecord(shown.lines, shown.channel);
+  const canBackdate = hasLedgerVersion(5) && returnableLines(shown).length > 0 && mayBackdate;
   const fields = [canBackdate && checkField("The sale was a mistake: the units never left", "mistake")];
   const reasons = ["CUSTOMER_CANCELLED", "NOT_PAID", "FRAUD", "MISTAKE"];
   openOrderTask(shown, "Cancel", { fields, reasons }, (order, data) => planCancellation(shown, order, data));
@@ -323,7 +325,7 @@ export function shipOrder(shown) {
   openOrderTask(
     shown,
     "Ship",
-    { ...SHIPMENT_FORM, list: grid.list, fields: [grid.list.node], canForce: true },
+    { ...SHIPMENT_FORM, list: grid.list, fields: [grid.list.node], canForce: mayRecord(shown.lines, shown.channel) },
     async (order, data) => planShipment(order, await grid.read(order), forcing(data)),
   );
 }
@@ -347,6 +349,17 @@ function otherLotCaution({ lines }, { sku, lot }) {
   );
 }
 
+/** The warehouses to which the user may return the order's units. 0: where they were sold from. @param {Order} order */
+export function returnPlaces(order) {
+  const lines = returnableLines(order);
+  return [0, ...allWarehouses()].filter((place) =>
+    maySellLines(
+      lines.map(({ sku, warehouse }) => ({ sku, warehouse: place || warehouse })),
+      order.channel,
+    ),
+  );
+}
+
 /** @param {Order} shown */
 export function returnOrder(shown) {
   const grid = partGrid(
@@ -358,11 +371,8 @@ export function returnOrder(shown) {
     returnableLines(shown).length === 1,
   );
   /** @type {[number, string][]} */
-  const places = usualWarehouses().map((warehouse) => [warehouse, warehouseName(warehouse)]);
-  const options = fieldRow(
-    selectField("Condition", "condition", conditions),
-    selectField("Return to", "to", [[0, "Where it was sold from"], ...places]),
-  );
+  const places = returnPlaces(shown).map((place) => [place, place ? warehouseName(place) : "Where it was sold from"]);
+  const options = fieldRow(selectField("Condition", "condition", conditions), selectField("Return to", "to", places));
   const form = {
     wide: true,
     list: grid.list,

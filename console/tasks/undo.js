@@ -4,6 +4,7 @@ import { field, Slip, textOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { hasLedgerVersion, ledgerNow } from "../live.js";
 import { readAll } from "../paging.js";
+import { ownName } from "../session.js";
 import { noteOf, warningText } from "../warnings.js";
 import { counted, nameText, number } from "../words.js";
 import { levelsNow, shift, subject } from "./levels.js";
@@ -16,7 +17,7 @@ import { policyParts } from "./policies.js";
 /** @typedef {import('../messages.d.ts').Stock} Stock */
 /** `isFinal`: it has nothing that an undo restores. @typedef {{importId: string, title: string, changes: number, at: number, undone: boolean, isFinal?: boolean}} Import */
 
-const STORAGE_KEY = "holdfast.imports";
+const STORAGE_KEY = ownName("holdfast.imports");
 const MAX_REMEMBERED = 50;
 /** The browser's estimate of the ledger's time may be this far ahead. */
 const CLOCK_MARGIN_MS = 10000;

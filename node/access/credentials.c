@@ -62,7 +62,8 @@ void credential_read(const struct rpc_call *call, struct credential *out)
         return;
     }
     struct bytes cookie = rpc_call_cookie(call, ACCESS_COOKIE);
-    if (cookie.len > 0) {
+    /* The console sets the second cookie at a logout, which must work while the node is down. */
+    if (cookie.len > 0 && rpc_call_cookie(call, "holdfast-logged-out").len == 0) {
         set_token(out, cookie);
         return;
     }

@@ -25,9 +25,9 @@ static bool is_one_of(const char *path, const char *const *paths, size_t count)
 
 bool login_is_public(const struct rpc_call *call, const struct rpc_page *page)
 {
-    static const char *const assets[] = {"/console/login.js", "/console/dom.js",
-                                         "/console/style.css", "/console/parts.css",
-                                         "/console/icon.svg"};
+    static const char *const assets[] = {"/console/login.js",   "/console/dom.js",
+                                         "/console/session.js", "/console/style.css",
+                                         "/console/parts.css",  "/console/icon.svg"};
     if (page == NULL) {
         return false;
     }

@@ -361,24 +361,6 @@ class Failures(ScanCase):
         self.assertEqual(level(self.pot), [22])
         self.assertNotIn("Not sent yet", self.page.text("main"))
 
-    def test_a_scan_after_a_logout_in_another_tab_stays_with_its_user(self) -> None:
-        def set_user(name: str) -> None:
-            self.page.run(f"document.cookie = 'holdfast-user={name}; path=/'")
-
-        self.open_count()
-        self.addCleanup(self.reload)
-        self.addCleanup(set_user, "")
-        set_user("ann")
-        self.reload()
-        self.user.sees("Enter quantities")
-        self.user.scan(self.barcode)
-        self.user.quantity(f"Quantity of {self.pot}", 1)
-        set_user("")
-        self.user.scan(self.barcode)
-        set_user("ann")
-        self.reload()
-        self.user.quantity(f"Quantity of {self.pot}", 2)
-
     def overwrite_draft_later(self) -> str:
         """Returns a script that acts as a tab which has read the draft now, and writes it when the script runs."""
         key = self.page.run("Object.keys(localStorage).find((key) => key.startsWith('holdfast.draft '))")

@@ -206,7 +206,7 @@ class EachMethod(AccessCase):
     def test_each_page_is_for_readers(self):
         pages = ["/", "/api", "/openapi.json", "/metrics", "/nothing"]
         pages += [f"/console/{file.relative_to(SOURCES / 'console')}" for file in (SOURCES / "console").rglob("*.js")]
-        open_pages = {"/console/login.js", "/console/dom.js"}  # what the login is made of
+        open_pages = {"/console/login.js", "/console/dom.js", "/console/session.js"}  # what the login is made of
         address = self.cluster.nodes[0].client_address
         for path in pages:
             with self.subTest(path=path):

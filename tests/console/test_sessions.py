@@ -1,0 +1,149 @@
+#!/usr/bin/python3
+"""Users who share a browser, and what each role is offered."""
+
+import re
+from typing import Any
+
+from task_table import TASKS, TaskCase
+from team_case import HAMBURG, MUNICH, Grant, TeamCase
+from user import User
+
+import harness
+
+REFUSAL = {"status": 400, "json": {"code": "failed_precondition", "message": "busy"}, "headers": {"holdfast-node": "1"}}
+# Buttons that change nothing.
+VIEWING = re.compile(r"Export CSV|As shown.*|For programs.*|Calculate totals|Pause")
+
+
+class SharedBrowser(TeamCase):
+    def begin(self, name: str, *grants: Any, address: str = "") -> User:
+        self.set_user(name, *grants)
+        user = self.open_browser(address)
+        self.addCleanup(user.page.tab.context.close)
+        self.log_in(user, name)
+        return user
+
+    def whole_page(self, user: User) -> str:
+        """Includes hidden parts, the title and the address."""
+        return str(user.page.run("document.documentElement.outerHTML + location.href"))
+
+    def test_the_login_keeps_the_address(self) -> None:
+        self.stock(12)
+        user = self.begin("lou", Grant(role=Grant.READ), address=f"#/stock/{self.sku}")
+        user.sees("On hand 12")
+
+    def test_an_unconfirmed_change_stays_with_its_user(self) -> None:
+        self.stock(10)
+        self.set_user("bea", Grant(role=Grant.STOCK))
+        user = self.begin("amy", Grant(role=Grant.STOCK))
+        user.start(f"#/stock/{self.sku}", "Adjust")
+        user.fill(units=5, reason="FOUND")
+        self.preview(user)
+        user.page.tab.route(
+            "**/AdjustStock",
+            lambda route: route.fulfill(**REFUSAL) if "resent" in route.request.post_data else route.abort(),
+        )
+        self.confirm(user)
+        user.sees("could not be confirmed", "dialog .told")
+        user.press("Close", "dialog .preview")
+        user.page.tab.unroute("**/AdjustStock")
+        user.page.click("#logout")
+        self.log_in(user, "bea")
+        self.assertEqual(user.page.settled("document.querySelector('#notices').textContent"), "")
+        user.page.click("#logout")
+        self.log_in(user, "amy")
+        user.press("Retry", "#notices")
+        user.sees("Add 5: done", "#notices")
+        row = self.call("ListHistory", sku=self.sku, newestFirst=True)["rows"][0]
+        self.assertEqual((row["actor"], row["onHandAfter"]), ("amy", 15))
+
+    def test_a_logout_while_the_node_is_down_ends_the_session(self) -> None:
+        node = self.cluster.nodes[0]
+        home = f"http://{node.client_address}/"
+        self.stock(10)
+        self.command("OpenCount", countId=self.tag)
+        self.set_user("ben", Grant(role=Grant.STOCK, warehouse=MUNICH))
+        user = self.begin("ada-first", Grant(role=Grant.STOCK))
+        user.visit(f"#/count/{self.tag}", "Enter quantities")
+        user.enter(self.sku)
+        user.quantity(f"Quantity of {self.sku}", 1)
+        other = User(self.browser.open(f"{home}#/stock/{self.sku}", beside=user.page), has_pointer=True)
+        other.sees("On hand 10")
+        node.kill()
+        user.page.click("#logout")
+        user.sees("You are logged out")
+        self.inspect(user, "logged-out")
+        self.assertNotRegex(self.whole_page(user), f"{self.tag}|ada-first")
+        user.page.run("history.back()")
+        other.page.wait(f"!document.documentElement.outerHTML.includes('{self.tag}')")
+        self.assertNotRegex(user.page.text(), f"{self.tag}|ada-first")
+
+        # No tab is left to complete the logout, so the token's cookie is still there.
+        following = User(self.browser.open("about:blank", beside=user.page), has_pointer=True)
+        user.page.close()
+        other.page.close()
+        node.start()
+        self.cluster.wait_ready()
+        following.page.go(f"{home}holdfast.v1.Ledger/GetStock?sku={self.sku}")
+        following.page.wait("document.body.textContent.includes('unauthenticated')")
+        following.page.go(home)
+        self.log_in(following, "ben")
+        following.visit("#/counts", "No counts")
+        self.assertNotRegex(self.whole_page(following), f"{self.tag}|ada-first")
+        following.page.click("#logout")
+        self.log_in(following, "ada-first")
+        following.sees(f"Not sent yet: Count {self.tag}, 1 unit")
+
+    def test_a_change_of_roles_clears_the_page_and_says_why(self) -> None:
+        self.stock(10)
+        user = self.begin("max", Grant(role=Grant.STOCK, warehouse=HAMBURG))
+        user.visit(f"#/stocks?warehouse={HAMBURG}&sku={self.tag}", self.sku)
+        self.set_user("max", Grant(role=Grant.STOCK, warehouse=MUNICH))
+        user.sees("your roles have changed", "#notices", timeout=60)
+        user.sees("Overview", "main h1")
+        self.assertNotRegex(self.whole_page(user), f"{self.tag}|Hamburg")
+        self.set_user("max")
+        user.sees("Your roles no longer allow the console", "#outcome", timeout=60)
+
+
+class Roles(TaskCase):
+    def check(self, user: User, *roles: str, omitted: tuple[str, ...] = ()) -> None:
+        """Each task of these roles is offered and can be completed. No other task is offered."""
+        for name, task in TASKS.items():
+            with self.subTest(name):
+                self.give(task)
+                is_offered = self.is_offered(user, task)
+                self.assertEqual(is_offered, task.role in roles and name not in omitted)
+                if is_offered:
+                    self.reach_preview(user, task)
+                    self.apply(user)
+                elif not roles:
+                    tasks = user.page.run(
+                        "[...document.querySelectorAll('main button:not(.sort)')].filter((each) => !each.closest('[hidden]')).map((each) => each.textContent)"
+                    )
+                    self.assertEqual([text for text in tasks if not VIEWING.fullmatch(text)], [])
+            self.doCleanups()
+
+    def test_read(self) -> None:
+        self.check(self.user("reader", Grant(role=Grant.READ)))
+
+    def test_sell(self) -> None:
+        self.check(self.user("seller", Grant(role=Grant.SELL)), "sell")
+
+    def test_record(self) -> None:
+        self.check(self.user("recorder", Grant(role=Grant.RECORD)), "sell", "record")
+
+    def test_stock(self) -> None:
+        self.check(self.user("keeper", Grant(role=Grant.STOCK)), "stock")
+
+    def test_admin(self) -> None:
+        self.check(self.user("boss"), "sell", "record", "stock")
+
+    def test_one_warehouse(self) -> None:
+        grants = [Grant(role=role, warehouse=HAMBURG) for role in (Grant.STOCK, Grant.SELL)]
+        everywhere = ("blockLot", "unblockLot", "correctDate", "editItem", "editWarehouse", "editPool", "removePool")
+        self.check(self.user("local", *grants), "sell", "record", "stock", omitted=(*everywhere, "receiveTransfer"))
+
+
+if __name__ == "__main__":
+    harness.main()
