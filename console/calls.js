@@ -183,7 +183,7 @@ export function identify(signal) {
  * @property {CommandResult['failedLines']} [warnings] of the earlier parts
  */
 
-/** The result of a call. A batch also has the result of each step. @typedef {CommandResult & {results?: CommandResult[]}} Outcome */
+/** The result of a call. A batch also has the result of each step, and `saved` says which steps of it were applied anyway. @typedef {CommandResult & {results?: CommandResult[], saved?: string}} Outcome */
 
 /** 128 random bits. crypto.randomUUID is there for https alone. */
 export function newId() {

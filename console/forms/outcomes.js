@@ -62,10 +62,10 @@ export async function finish(outcome, plan, command) {
   );
 }
 
-/** @param {Command} command */
-export function tellPending(command) {
+/** @param {Command} command @param {Outcome} outcome */
+export function tellPending(command, { saved = "Nothing has changed yet." }) {
   const link = el("a", { href: href(["approvals"]) }, "another person must approve it");
-  warn(el("strong", {}, command.words), " is pending: ", link, ". Nothing has changed yet. Do not enter it again.");
+  warn(el("strong", {}, command.words), " is pending: ", link, `. ${saved} Do not enter it again.`);
 }
 
 /** @param {Command} command @param {boolean} isApplied */
@@ -131,7 +131,7 @@ export function offerAgain(command, plan) {
       if (plan && outcome.verdict === "OK") {
         await finish(outcome, plan, command);
       } else if (outcome.verdict === "AWAITS_APPROVAL") {
-        tellPending(command);
+        tellPending(command, outcome);
       } else {
         const warnings = warningsOf(outcome);
         const notify = isComplete && warnings.length === 0 ? tell : warn;

@@ -87,15 +87,28 @@ export async function doubtsAbout(plan) {
   return [await largeQuantities(plan), ...(plan.doubts ?? [])].flatMap((text) => text || []);
 }
 
-/** `limit` is 0 unless large changes wait for approval. */
+/** `limit` is 0 unless large changes wait for approval, and `maximum` is 0 unless they are refused. */
 export async function approvalRules() {
   /** @type {import('../messages.d.ts').GetSettingsResponse} */
   const { settings } = await read("GetSettings", {});
   const values = new Map(settings.map(({ name, value }) => [name, Number(value)]));
+  const [largest, waits] = [values.get("largest_adjustment") ?? 0, values.get("larger_adjustments_wait")];
   return {
-    limit: values.get("larger_adjustments_wait") ? (values.get("largest_adjustment") ?? 0) : 0,
+    limit: waits ? largest : 0,
+    maximum: waits ? 0 : largest,
     coversDeliveries: Boolean(values.get("larger_deliveries_wait")),
   };
+}
+
+/** As approvalCaution, for a change of one stock level. Without approvals, the ledger refuses a large one. @param {number} change */
+export async function limitCaution(change) {
+  const { maximum } = await approvalRules();
+  if (maximum > 0 && Math.abs(change) > maximum) {
+    throw new Slip(
+      `This changes the stock level by ${number(Math.abs(change))}, but the settings allow at most ${number(maximum)}. Check the quantity, or ask an administrator to raise the limit.`,
+    );
+  }
+  return approvalCaution([change]);
 }
 
 /** Announces that a change will wait. @param {number[]} changes units created or destroyed in each stock level @param {boolean} [isDelivery] */
@@ -105,6 +118,6 @@ export async function approvalCaution(changes, isDelivery = false) {
     limit > 0 &&
     (coversDeliveries || !isDelivery) &&
     changes.some((change) => Math.abs(change) > limit) &&
-    `This needs approval, because it changes a stock level by more than ${number(limit)}. Nothing changes until another person approves it.`
+    `This needs approval, because it changes a stock level by more than ${number(limit)}. The stock does not change until another person approves it.`
   );
 }

@@ -498,13 +498,14 @@ class TaskDialog {
       next?.();
     } else if (outcome.verdict === "AWAITS_APPROVAL") {
       this.dialog.close();
-      tellPending(command);
+      tellPending(command, outcome);
     } else {
       this.#back();
       if (outcome.verdict === "INSUFFICIENT_STOCK" || outcome.verdict === "LOT_BLOCKED") {
         this.#offerForce();
       }
-      this.#fail(plan.refused?.(outcome) || refusalText(outcome), command);
+      const problem = plan.refused?.(outcome) || refusalText(outcome);
+      this.#fail(outcome.saved ? `${problem} ${outcome.saved}` : problem, command);
     }
   }
 

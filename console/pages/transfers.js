@@ -13,7 +13,7 @@ import { readAll } from "../paging.js";
 import { deliver, takeScans } from "../scanning/scanner.js";
 import { mayRead, mayStock, mayStockSome, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
-import { cancelTransfer, expectDelivery, moveStock, receiveTransfer } from "../tasks/transfers.js";
+import { cancelTransfer, expectDelivery, moveStock, pendingTexts, receiveTransfer } from "../tasks/transfers.js";
 import { warehouseName } from "../warehouse_names.js";
 import { dayText, name, nameText, number, time } from "../words.js";
 
@@ -283,6 +283,8 @@ export function transferPage(address) {
   const transferId = address.path[1] ?? "";
   /** @type {Transfer | undefined} */
   let open;
+  /** @type {string[]} */
+  let pending = [];
   const head = el("div", { class: "numbers card" });
   const lines = new Table(
     `Lines of transfer ${nameText(transferId)}`,
@@ -294,14 +296,14 @@ export function transferPage(address) {
     action("Cancel the rest", "x", () => open && cancelTransfer(open)),
     resumable(
       "receive",
-      primaryAction("Receive", "r", () => open && receiveTransfer(open)),
+      primaryAction("Receive", "r", () => open && receiveTransfer(open, pending)),
     ),
   ];
   takeScans(buttons[1], (code, at) => {
     if (open === undefined || !mayReceive(open) || document.querySelector("dialog[open]")) {
       return false;
     }
-    receiveTransfer(open);
+    receiveTransfer(open, pending);
     deliver(code, at);
     return true;
   });
@@ -322,9 +324,10 @@ export function transferPage(address) {
       const { transfer } = await read("GetTransfer", { transferId }, signal);
       const closed = await closedTransfer(transferId, signal);
       const shown = transfer ?? closed;
+      const waiting = transfer ? await pendingTexts(transferId, signal) : [];
       await lines.show(shown ? lineRows(shown, damaged.bySku) : []);
       signal.throwIfAborted(); // a newer refresh may have finished meanwhile
-      open = transfer;
+      [open, pending] = [transfer, waiting];
       buttons[0].hidden = !open || !mayCancel(open);
       buttons[1].hidden = !open || !mayReceive(open);
       const closing = open ? "This id was also used by an earlier transfer, closed " : "Closed ";
@@ -334,6 +337,7 @@ export function transferPage(address) {
           ? factsOf(shown)
           : el("p", {}, "Transfer not found. Closed transfers are purged after the order retention period."),
         closed && el("p", { class: open && "caution" }, closing, time(closed.closedAt), outcomeOf(closed)),
+        pending.map((text) => el("p", { class: "caution" }, text)),
       );
       if (shown) {
         await damaged.read(shown, signal);
@@ -343,6 +347,7 @@ export function transferPage(address) {
       }
     },
     // A scoped user's feed lacks the transfer's other warehouse.
-    heeds: ({ rows, left }) => ownWarehouses().length > 0 || left > 0 || rows.some((row) => row.orderId === transferId),
+    heeds: ({ rows, left }) =>
+      ownWarehouses().length > 0 || pending.length > 0 || left > 0 || rows.some((row) => row.orderId === transferId),
   };
 }

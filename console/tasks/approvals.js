@@ -7,7 +7,7 @@ import { warn } from "../notices.js";
 import { mayStock } from "../scope.js";
 import { userName } from "../session.js";
 import { change, counted, name, nameText, number, word } from "../words.js";
-import { levelNotice, levelNow, levelsNow, onHandAfter, shift, subject } from "./levels.js";
+import { keyText, levelNotice, levelNow, levelsNow, onHandAfter, shift, subject } from "./levels.js";
 import { availableWith, sellableWith, titleOf } from "./stock.js";
 import { markUndone, previewUndo } from "./undo.js";
 
@@ -158,13 +158,22 @@ async function planApprovals(selected, approver) {
     throw new Slip(`There is nothing to approve. ${skipped.filter(Boolean).join(" ")}`);
   }
   const levels = await levelsNow(approved);
+  /** The change of each stock level by the rows so far. @type {Map<string, number>} */
+  const moved = new Map();
+  /** @param {WaitingAdjustment} waiting @param {import('../messages.d.ts').Stock | undefined} stock */
+  const onHandRow = (waiting, stock) => {
+    const earlier = moved.get(keyText(waiting)) ?? 0;
+    moved.set(keyText(waiting), earlier + waiting.change);
+    const before = onHandAfter(stock, earlier);
+    return shift(subject(waiting, "On hand"), before, onHandAfter(stock, earlier + waiting.change) - before);
+  };
   return {
     steps: approved.map(({ adjustment }) => ({ method: "ApproveAdjustment", request: { adjustment } })),
     independent: true,
     words: `Approve ${counted(approved.length, "change")}`,
     changes: approved.map((waiting, i) =>
       isOnHandChange(waiting) && !mayBeLotChange(waiting, levels[i])
-        ? shift(subject(waiting, "On hand"), levels[i]?.onHand ?? 0, waiting.change)
+        ? onHandRow(waiting, levels[i])
         : [subject(waiting, commandText(waiting)), "", change(waiting.change)],
     ),
     cautions: [

@@ -63,6 +63,18 @@ export function movementRows(label, stock, by) {
   return [shift(label("On hand"), onHand, moved), ...shortfall];
 }
 
+/** Such as "11 on hand, of which 4 damaged and 2 reserved". @param {Stock} stock @param {number} held the units that other orders have */
+export function onHandText(stock, held) {
+  const parts = {
+    damaged: stock.damaged,
+    "in inspection": stock.inspection,
+    "in blocked or expired lots": stock.blocked,
+    reserved: held,
+  };
+  const named = Object.entries(parts).flatMap(([what, units]) => (units > 0 ? `${number(units)} ${what}` : []));
+  return `${number(stock.onHand)} on hand${named.length > 0 ? `, of which ${named.join(" and ")}` : ""}`;
+}
+
 /** @param {{quantity: number}[]} lines */
 export function unitsOf(lines) {
   return lines.reduce((sum, { quantity }) => sum + quantity, 0);

@@ -14,8 +14,9 @@ import { warn } from "../notices.js";
 import { Draft } from "../scanning/draft.js";
 import { sellingWarehouses } from "../scope.js";
 import { counted, name, nameText, number, word } from "../words.js";
-import { subject, suggestId, unitsOf } from "./levels.js";
+import { levelsNow, subject, suggestId, unitsOf } from "./levels.js";
 import { membersText, readPools } from "./pools.js";
+import { quotasNow } from "./quotas.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
 /** @typedef {import('../messages.d.ts').FailedLine} FailedLine */
@@ -62,6 +63,34 @@ async function requireUnusedId(orderId) {
   }
 }
 
+/** Names the quotas that keep units from this channel. @param {FailedLine[]} failed @param {string} [channel] */
+async function quotaTexts(failed, channel) {
+  const lines = failed.filter(({ reason }) => reason === "INSUFFICIENT_STOCK").slice(0, MAX_LINES_NAMED);
+  const levels = hasLedgerVersion(5) ? await levelsNow(lines) : [];
+  const texts = [];
+  for (const stock of levels.flatMap((level) => level ?? [])) {
+    for (const quota of (await quotasNow(stock)).filter(({ active }) => active)) {
+      const about = `The quota of ${nameText(stock.sku)} for ${nameText(quota.channel)}`;
+      if (quota.channel === channel && quota.cap) {
+        texts.push(`${about} allows only ${number(quota.share)} more.`);
+      } else if (quota.channel !== channel && quota.share > 0) {
+        texts.push(`${about} protects ${counted(quota.share, "unit")}.`);
+      }
+    }
+  }
+  return texts;
+}
+
+/** Proposes to split an order that its pool can fill only from several warehouses. @param {Line[]} lines @param {ReturnType<typeof termsOf>['placement']} placement */
+async function splitTexts(lines, placement) {
+  if (placement.pool === undefined || placement.splitLines) {
+    return [];
+  }
+  /** @type {import('../messages.d.ts').CheckStockResponse} */
+  const { available } = await readNow("CheckStock", { lines, ...placement, splitLines: true });
+  return available ? ["No single warehouse of the pool has enough. Select “Split the order” under More options."] : [];
+}
+
 /** @param {Line[]} lines @param {ReturnType<typeof termsOf>} terms @param {{sku: string}[]} lots */
 async function checkStock(lines, terms, lots) {
   /** @type {import('../messages.d.ts').CheckStockResponse} */
@@ -80,7 +109,11 @@ async function checkStock(lines, terms, lots) {
       const isSoldElsewhere = Number(shortage?.available) > 0 && line.reason !== "LIMIT_EXCEEDED";
       return { ...line, ...shortage, reason: isSoldElsewhere ? "INSUFFICIENT_STOCK" : line.reason };
     });
-    throw new Slip(`${listText([...new Set(short.map(shortageText))])}.`);
+    const causes = [
+      ...(await splitTexts(lines, terms.placement)),
+      ...(await quotaTexts(check.failedLines, terms.placement.channel)),
+    ];
+    throw new Slip([`${listText([...new Set(short.map(shortageText))])}.`, ...causes].join(" "));
   }
   return check;
 }

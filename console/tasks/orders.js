@@ -3,7 +3,7 @@ import { href } from "../address.js";
 import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { checkField, fieldRow, positiveQuantityOf, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
-import { canForce, forcing, occurredField } from "../forms/force.js";
+import { canForce, forcing, occurredField, Shortage } from "../forms/force.js";
 import { gridPart, QuantityGrid } from "../forms/lines.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses } from "../forms/warehouse_field.js";
@@ -11,13 +11,14 @@ import { loadItems } from "../items.js";
 import { hasLedgerVersion, ledgerNow } from "../live.js";
 import { proposePicks, refuseBlockedLot } from "../lots/picking.js";
 import { namedLots, previewLots } from "../lots/preview.js";
+import { isBlocked, lotText, readLotStock, statusOf } from "../lots/records.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { mayRecord, maySellLines } from "../scope.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
 import { orderStatus } from "../terms.js";
 import { counted, name, nameText, number, someOf, timeText } from "../words.js";
-import { keyText, levelsNow, shift, shifts, subject, unitsOf } from "./levels.js";
+import { keyText, levelsNow, onHandText, shift, shifts, subject, unitsOf } from "./levels.js";
 import { conditionFields, conditions } from "./stock.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
@@ -299,9 +300,40 @@ function partGrid(task, shown, partOf, limitHead, head, isFull) {
   };
 }
 
+/** Throws a Shortage if the ledger will refuse these lines, which name no lots. @param {Order} order @param {Line[]} lines */
+async function checkShippable(order, lines) {
+  const levels = await levelsNow(lines);
+  const ordered = new Map(order.lines.map((line) => [keyText(line), line]));
+  for (const [i, line] of lines.entries()) {
+    const stock = levels[i];
+    const { lots = [], open = 0 } = ordered.get(keyText(line)) ?? {};
+    const pins = lots.filter(({ pinned }) => pinned > 0);
+    const blocked = pins.length > 0 ? (await readLotStock(line)).filter(isBlocked) : [];
+    const stuck = pins.filter(({ lot }) => blocked.some((row) => row.lot === lot));
+    const row = blocked.find(({ lot }) => lot === stuck[0]?.lot);
+    if (row && line.quantity > stuck.reduce((rest, { pinned }) => rest - pinned, open)) {
+      throw new Shortage(
+        `This order has reserved lot ${lotText(row)}, which is ${statusOf(row)[0]}. Name another lot with “+ Lot”.`,
+      );
+    }
+    const held = order.confirmedAt ? 0 : (stock?.confirmed ?? 0); // confirmed orders ship first
+    if (stock && line.quantity > stock.sellable - held) {
+      const units = number(Math.max(0, stock.sellable - held));
+      throw new Shortage(`${nameText(line.sku)}: only ${units} can be shipped: ${onHandText(stock, held)}.`);
+    }
+  }
+}
+
 /** @param {Order} order @param {ReturnType<typeof gridPart>} entered @param {ReturnType<typeof forcing>} force @returns {Promise<Plan>} */
 async function planShipment(order, { lines, lots }, force) {
   const byLot = await previewLots(lots, "sell", force.isForced);
+  if (!force.isForced) {
+    const named = new Set(lots.map(keyText));
+    await checkShippable(
+      order,
+      lines.filter((line) => !named.has(keyText(line))),
+    );
+  }
   const rest = unitsOf(heldLines(order)) - unitsOf(lines);
   const units = counted(unitsOf(lines), "unit");
   return {

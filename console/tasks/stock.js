@@ -15,7 +15,7 @@ import {
   textOf,
 } from "../forms/fields.js";
 import { forcing, Shortage } from "../forms/force.js";
-import { approvalCaution } from "../forms/review.js";
+import { limitCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { hasItems } from "../items.js";
@@ -27,7 +27,7 @@ import { mayEditSomeItems } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText, number } from "../words.js";
 import { openCountDoubts } from "./count_conflicts.js";
-import { levelNotice, levelNow, movementRows, onHandAfter, shift } from "./levels.js";
+import { levelNotice, levelNow, movementRows, onHandAfter, onHandText, shift } from "./levels.js";
 import { quotasNow } from "./quotas.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
@@ -127,7 +127,7 @@ async function planSet(key, stock, onHand) {
       ["Available", stock ? number(stock.available) : "", number(await availableWith(key, stock, sellable))],
     ],
     cautions: [
-      await approvalCaution([onHand - (stock?.onHand ?? 0)]),
+      await limitCaution(onHand - (stock?.onHand ?? 0)),
       overcommitCaution(stock, missing),
       ...setCautions(stock, onHand),
     ],
@@ -173,7 +173,16 @@ async function withItem(plan, sku, data) {
     // Not atomic, because an atomic batch cannot wait for approval.
     steps: [{ method: "PutItem", request: { sku, ...Object.fromEntries(given) } }, ...plan.steps],
     independent: true,
-    outcomeOf: ({ results = [] }) => results.find(({ verdict }) => verdict !== "OK") ?? results[results.length - 1],
+    outcomeOf({ results = [] }) {
+      const [ofItem, ofStock] = results;
+      const saved = `The ${given.map(([part]) => part).join(" and ")} of the item ${given.length > 1 ? "were" : "was"} saved, but the stock has not changed.`;
+      return ofItem.verdict === "OK"
+        ? { ...ofStock, saved }
+        : {
+            ...ofItem,
+            saved: ofStock.verdict === "OK" ? "The stock level was added without its name and barcode." : undefined,
+          };
+    },
     changes: [...rows, ...plan.changes],
   };
 }
@@ -216,6 +225,17 @@ export function addSku() {
 const incomingText = (stock) =>
   `An open delivery or transfer has ${counted(stock.incoming, "unit")} of this SKU. If these are its units, receive it instead, or they will be booked twice.`;
 
+/** @param {Stock} stock */
+function shortageText(stock) {
+  const advice = [
+    markedUnits(stock) > 0 && "To write off damaged or inspection units, use “Change condition”.",
+    stock.blocked > 0 && "To remove blocked units, name their lot.",
+    stock.reserved > 0 && "To record a quantity below the reserved one, use “Set quantity”.",
+  ];
+  const free = number(Math.max(0, stock.sellable - stock.reserved));
+  return [`Only ${free} can be removed: ${onHandText(stock, stock.reserved)}.`, ...advice].filter(Boolean).join(" ");
+}
+
 /** @param {Key} key @param {FormData} data @returns {Promise<Plan>} */
 async function planAdjust(key, data) {
   const units = positiveQuantityOf(data, "units", "Quantity");
@@ -226,6 +246,11 @@ async function planAdjust(key, data) {
     throw new Shortage(`Only ${number(stock.onHand)} on hand.`);
   }
   const lots = singleLotOf(data, key, units);
+  const free = Math.max(0, stock.sellable - stock.reserved);
+  // A named lot may be blocked, and its units can then be removed too.
+  if (-by > free + (lots.length > 0 ? stock.blocked : 0) && !force.isForced) {
+    throw new Shortage(shortageText(stock));
+  }
   const byLot = await previewLots(lots, by > 0 ? "receive" : "remove", force.isForced);
   const details =
     lots.length > 0 ? byLot.changes : await availableRows(stock, sellableWith(stock, onHandAfter(stock, by)));
@@ -237,7 +262,7 @@ async function planAdjust(key, data) {
     changes: [...movementRows((what) => what, stock, by), ...details],
     doubts: await openCountDoubts(key, by),
     cautions: [
-      await approvalCaution([by]),
+      await limitCaution(by),
       mayDouble && incomingText(stock),
       ...byLot.cautions,
       stock.hasLots && lots.length === 0 && (by > 0 ? UNASSIGNED_CAUTION : ASSUMED_CAUTION),
@@ -251,7 +276,7 @@ async function planAdjust(key, data) {
       verdict === "INSUFFICIENT_STOCK" &&
       now !== undefined &&
       !now.hasLots &&
-      `Not enough unreserved stock: ${number(now.onHand)} on hand, ${number(now.reserved)} reserved. Nothing was removed. To record a lower quantity anyway, use “Set quantity”.`,
+      `Nothing was removed. ${shortageText(now)}`,
   };
 }
 
@@ -355,7 +380,7 @@ export async function planMark(key, data, lot) {
       ...(await availableRows(stock, sellable)),
     ],
     cautions: [
-      to === "DISCARD" && (await approvalCaution([quantity])),
+      to === "DISCARD" && (await limitCaution(quantity)),
       overcommitCaution(stock, missing),
       stock.hasLots && !row && ASSUMED_CAUTION,
     ],

@@ -11,10 +11,11 @@ import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../
 import { hasLedgerVersion } from "../live.js";
 import { proposePicks } from "../lots/picking.js";
 import { namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
+import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { mayStock } from "../scope.js";
 import { inWarehouse, warehouseName } from "../warehouse_names.js";
-import { counted, name, nameText, number, timeText } from "../words.js";
+import { change, counted, name, nameText, number, timeText } from "../words.js";
 import { keyText, levelsNow, shift, shifts, subject, suggestId, unitsOf } from "./levels.js";
 import { conditions } from "./stock.js";
 
@@ -235,6 +236,21 @@ async function transferNow(transferId) {
   return transfer;
 }
 
+/** The ledger keeps no more. */
+const MAX_PENDING = 1000;
+
+/** A sentence for each command on the transfer that awaits approval. @param {string} transferId @param {AbortSignal} [signal] */
+export async function pendingTexts(transferId, signal) {
+  /** @type {{rows: import('../messages.d.ts').WaitingAdjustment[]}} */
+  const { rows } = await readAll("ListWaitingAdjustments", "adjustments", {}, MAX_PENDING, signal);
+  return rows
+    .filter((waiting) => waiting.transferId === transferId)
+    .map(
+      ({ command, actor, askedAt, sku, change: by }) =>
+        `A ${command === "receive_transfer" ? "receipt" : "change"} by ${actor} from ${timeText(askedAt ?? "")} awaits approval, including ${change(by)} of ${nameText(sku)}. Do not enter it again.`,
+    );
+}
+
 /** @param {GridValues[number]} entered arrived and damaged units @param {number} left in transit */
 function checkArrival({ line, values, lots }, left) {
   if (values[0] > left) {
@@ -290,6 +306,14 @@ async function planReceipt(transferId, entered) {
     { lines: damaged, lots: namedLots(damagedLots), condition: "DAMAGED" },
   ];
   const byLot = await previewLots(at(lots, transfer.toWarehouse), "receive");
+  // The ledger judges each command by itself, and an atomic batch cannot wait.
+  const largest = [...unchanged, ...damaged].map(({ quantity }) => quantity);
+  const approval = transfer.fromOutside && (await approvalCaution(largest, true));
+  if (approval && unchanged.length > 0 && damaged.length > 0) {
+    throw new Slip(
+      `This receipt needs approval, so it cannot mix damaged and undamaged units. Receive the ${counted(unitsOf(damaged), "damaged unit")} first, and then the other ${number(unitsOf(unchanged))}.`,
+    );
+  }
   const isAllDamaged = transfer.condition === "DAMAGED";
   const rest = unitsOf(transfer.lines) - unitsOf(arrived);
   const units = counted(unitsOf(arrived), "unit");
@@ -298,6 +322,7 @@ async function planReceipt(transferId, entered) {
       .filter(({ lines }) => lines.length > 0)
       .map((receipt) => ({ method: "ReceiveTransfer", request: { transferId, ...receipt } })),
     basis: JSON.stringify(transfer),
+    doubts: await pendingTexts(transferId),
     words: `Receive ${units}`,
     changes: [
       ...(await shifts(at(arrived, transfer.toWarehouse), "onHand", 1)),
@@ -310,11 +335,7 @@ async function planReceipt(transferId, entered) {
       transfer.fromOutside && (await unassignedCaution(at(arrived, transfer.toWarehouse), lots)),
       rest > 0 && `${counted(rest, "unit stays", "units stay")} in transit. Receive or cancel the rest later.`,
       await reusedIdCaution(transferId),
-      transfer.fromOutside &&
-        (await approvalCaution(
-          arrived.map(({ quantity }) => quantity),
-          true,
-        )),
+      approval,
     ],
     refused: ({ verdict, message }) =>
       verdict === "LIMIT_EXCEEDED" &&
@@ -325,8 +346,8 @@ async function planReceipt(transferId, entered) {
   };
 }
 
-/** @param {Transfer} transfer */
-export function receiveTransfer({ transferId, createdAt, lines, fromOutside, toWarehouse }) {
+/** @param {Transfer} transfer @param {string[]} pending from pendingTexts */
+export function receiveTransfer({ transferId, createdAt, lines, fromOutside, toWarehouse }, pending) {
   const inputs = [
     { name: "arrived", head: "Arrived", isFull: true },
     { name: "damaged", head: "Of which damaged", isFull: false },
@@ -346,6 +367,7 @@ export function receiveTransfer({ transferId, createdAt, lines, fromOutside, toW
     wide: true,
     list: grid,
     fields: [
+      ...pending.map((text) => el("p", { class: "caution" }, text)),
       el("p", {}, "Scan each unit, or edit the quantities. Once you scan, only scanned and typed units count."),
       grid.node,
     ],
@@ -374,13 +396,14 @@ export function cancelTransfer({ transferId, fromOutside }) {
       return {
         steps: [{ method: "CancelTransfer", request: { transferId, lost } }],
         basis: JSON.stringify(transfer),
+        doubts: await pendingTexts(transferId),
         words: `${lost ? "Write off" : "Cancel"} ${counted(unitsOf(lines), "unit")}`,
         changes: [
           ...(await shifts(at(lines, toWarehouse), "incoming", -1)),
           ...(await shifts(lost || fromOutside ? [] : lines, "onHand", 1)),
           ...(await markShifts(lost || fromOutside ? [] : lines, condition, 1)),
         ],
-        cautions: [lost && (await approvalCaution(lines.map(({ quantity }) => quantity)))],
+        cautions: [lost && !fromOutside && (await approvalCaution(lines.map(({ quantity }) => quantity)))],
         done: () => [transferLink(transferId), " is closed."],
       };
     },
