@@ -42,6 +42,15 @@ function isFailure(body) {
   return typeof body === 'object' && body !== null && 'code' in body && typeof body.code === 'string';
 }
 
+/** Without the names and shell commands that only a user of the API or the command line knows. @param {string} message */
+function plainMessage(message) {
+  return message
+    .replace(/^(commands\[\d+\]: )+/, '')
+    .replace(/(; to [^;]*, run:|, or [^;.]* with:?) holdfast lot (list|put)/g, '')
+    .replace(/^(until must be later than since|the period is empty: since .*)$/, 'the first day must not be after the last day, or in the future')
+    .replace(/^since and until must be after 1970.*/, 'the dates must be after 1970');
+}
+
 /**
  * Of an answer that is none of the method's. Proxies may write errors as nodes do: only a node's have its mark.
  * @param {Response} response
@@ -49,7 +58,7 @@ function isFailure(body) {
  */
 export function failureOf(response, body) {
   return isFailure(body)
-    ? new CallError(body.code, body.message || body.code, response.headers.has('holdfast-node'))
+    ? new CallError(body.code, plainMessage(body.message || body.code), response.headers.has('holdfast-node'))
     : new CallError('unknown', `a proxy returned HTTP status ${response.status}`, false);
 }
 
@@ -236,7 +245,7 @@ async function attempt(command) {
   const result = command.method === 'Execute' ? outcomeOf(command, reply.results) : reply;
   catchUp(result);
   forget(command);
-  return result;
+  return { ...result, message: plainMessage(result.message) };
 }
 
 /**
@@ -266,8 +275,8 @@ async function sendPart(command, onWait) {
 }
 
 /** The ledger undoes an import and posts a count in parts. @param {Command} command @param {Outcome} outcome */
-function isUnfinished({ method, rest }, { verdict, undo, count }) {
-  const hasRest = (rest?.method ?? method) === 'UndoImport' ? !undo?.done : method === 'PostCount' && count !== undefined && count.posted < count.counted;
+function isUnfinished({ method, request, rest }, { verdict, undo, count }) {
+  const hasRest = (rest?.method ?? method) === 'UndoImport' ? !undo?.done : method === 'PostCount' && !request.lines && count !== undefined && count.posted < count.counted;
   return verdict === 'OK' && hasRest;
 }
 

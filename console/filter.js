@@ -55,12 +55,18 @@ export function destinationChoice({ query }) {
  */
 export function filterForm(address, again, controls) {
   const oninput = () => {
-    for (const [name, value] of new FormData(form)) {
-      ask(address, name, String(value));
+    // A default stays out of the address, because a link from here may lead to a page with another one.
+    const values = new FormData(form);
+    for (const [name, value] of values) {
+      if (value !== previous.get(name)) {
+        ask(address, name, String(value));
+      }
     }
+    previous = values;
     again();
   };
   const form = el("form", { class: "filter", oninput, onsubmit: (event) => event.preventDefault() }, controls);
+  let previous = new FormData(form);
   return form;
 }
 

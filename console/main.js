@@ -126,6 +126,15 @@ async function openByNumber({ path, query }) {
   }
 }
 
+/** A table's filter is not in the address, so it is kept in the browser's history for Back. @param {Element} node */
+function restoreFinder(node) {
+  const finder = /** @type {HTMLInputElement | null} */ (node.querySelector('.finder:not([name])'));
+  if (finder) {
+    finder.value = history.state.finder ?? finder.value;
+    finder.addEventListener('input', () => history.replaceState({ ...history.state, finder: finder.value }, ''));
+  }
+}
+
 async function open() {
   if (hasEnded()) {
     return;
@@ -143,7 +152,7 @@ async function open() {
   }
   places.set(place, scrollY);
   place = history.state?.place ?? Date.now();
-  history.replaceState({ place }, '');
+  history.replaceState({ ...history.state, place }, '');
   if (page !== undefined && earlyScans.length > 0) {
     warn(`The previous page never loaded, so it did not count ${counted(earlyScans.length, 'scan')}: ${earlyScans.map(([code]) => code).join(', ')}.`);
     earlyScans = [];
@@ -152,6 +161,7 @@ async function open() {
   here = address;
   page = make(address, again);
   const opened = page;
+  restoreFinder(/** @type {Element} */ (page.node));
   await Promise.race([refresher.now(), new Promise((done) => setTimeout(done, SWAP_MS))]);
   if (page !== opened || hasEnded()) {
     return; // somebody has gone on

@@ -9,12 +9,15 @@ const MAX_REST_MS = 30000;
 /** Of the time that the last reading took. */
 const REST_FACTOR = 10;
 const AFTER_FAILURE_MS = 2000;
+/** Many changes are not in the feed, and a follower may not have had them yet. So every page reads again after this long. */
+const MAX_AGE_MS = 30000;
 
 export class Refresher {
   #reading = new AbortController();
   #isReading = false;
   #isWanted = false;
   #restsUntil = 0;
+  #staleAt = Infinity;
   #timer = 0;
 
   /** @param {(signal: AbortSignal) => Promise<void>} read @param {(error: Error | null) => void} onRead null: all is well */
@@ -45,6 +48,7 @@ export class Refresher {
     this.#isWanted ||= error !== null;
     const restMs = wasCostly(signal) ? COSTLY_REST_MS : Math.min(Math.max(REST_LEAST_MS, REST_FACTOR * (ended - began)), MAX_REST_MS);
     this.#restsUntil = ended + (error ? AFTER_FAILURE_MS : restMs);
+    this.#staleAt = ended + MAX_AGE_MS;
     this.onRead(error);
     this.#plan();
   }
@@ -57,8 +61,9 @@ export class Refresher {
 
   #plan() {
     clearTimeout(this.#timer);
-    if (this.#isWanted && !this.#isReading && document.visibilityState === 'visible') {
-      this.#timer = setTimeout(() => this.now(), Math.max(0, this.#restsUntil - performance.now()));
+    const dueAt = Math.max(this.#restsUntil, this.#isWanted ? 0 : this.#staleAt);
+    if (dueAt !== Infinity && !this.#isReading && document.visibilityState === 'visible') {
+      this.#timer = setTimeout(() => this.now(), Math.max(0, dueAt - performance.now()));
     }
   }
 }

@@ -83,6 +83,15 @@ export function textOf(data, name) {
   return String(data.get(name) ?? "");
 }
 
+/** A new id or a reason, without the spaces around it. @param {FormData} data @param {string} name @param {string} label */
+export function trimmedOf(data, name, label) {
+  const text = textOf(data, name).trim();
+  if (text === "") {
+    throw new Slip(`${label} is blank. Enter a value.`);
+  }
+  return text;
+}
+
 /** A whole number, 0 or more. @param {string} typed @param {string} label */
 export function parseQuantity(typed, label) {
   const text = typed.replace(/\s/g, "").replace(/[０-９]/g, (digit) => digit.normalize("NFKC"));

@@ -96,9 +96,9 @@ export function purchaseLimitText({ key, maximum, until, sku }) {
 
 /** The terms as request fields and preview rows. Unused ones are undefined, so that older ledgers accept the request. @param {FormData} data */
 export function termsOf(data) {
-  const [channel, pool, near, fill] = ["channel", "pool", "near", "fill"].map(
-    (name) => textOf(data, name) || undefined,
-  );
+  const [pool, near, fill] = ["pool", "near", "fill"].map((name) => textOf(data, name) || undefined);
+  const typed = textOf(data, "channel");
+  const channel = ownChannels().includes(typed) ? typed : typed.trim() || undefined;
   if (!pool && (near || data.has("split"))) {
     throw new Slip("Near and splitting apply only to a pool. Choose one under More options, or clear them.");
   }

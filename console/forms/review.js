@@ -1,7 +1,9 @@
 // Checks that previews share: whether a reason and a quantity are plausible, and whether a change will wait for approval.
 import { read, unlessDenied } from "../calls.js";
+import { ledgerNow } from "../live.js";
 import { levelsNow } from "../tasks/levels.js";
-import { nameText, number } from "../words.js";
+import { warehouseNumbers } from "../warehouse_names.js";
+import { nameText, number, someOf } from "../words.js";
 import { Slip } from "./fields.js";
 
 /** @typedef {import('./task_dialog.js').Plan} Plan */
@@ -45,10 +47,27 @@ export function checkSteps({ steps, basis }, reason) {
       throw new Error(`a plan with ${step.method} needs a basis, or it can repeat another user's change`);
     }
     const [reasons, advice] = contradictionOf(step);
-    if (reasons.includes(reason.trim().toUpperCase())) {
+    if (reasons.includes(reason.toUpperCase())) {
       throw new Slip(`The reason is ${reason}, but ${advice}, or enter another reason.`);
     }
   }
+}
+
+/** Points out a date in the past, and a warehouse that may be a typing error. @param {Plan} plan */
+export function cautionsAbout({ steps }) {
+  const known = new Set(warehouseNumbers().length > 0 ? warehouseNumbers() : [1]);
+  const creating = steps.filter(({ method, request }) =>
+    method !== "SetStock" ? "toWarehouse" in request : request.expectedVersion === 0,
+  );
+  const unknown = new Set(
+    creating.map(({ request }) => Number(request.toWarehouse ?? request.warehouse)).filter((each) => !known.has(each)),
+  );
+  return [
+    unknown.size > 0 &&
+      `Not a registered warehouse: ${someOf([...unknown].map(String))}. Check the number, or add it under Warehouses.`,
+    steps.some(({ request }) => Date.parse(String(request.expectedAt)) < ledgerNow()) &&
+      "The expected date is in the past, so this is overdue at once.",
+  ];
 }
 
 /** The quantities in a plan's commands. Those of an import come from a file or a report, not from a field. @param {Plan} plan @returns {Entered[]} */

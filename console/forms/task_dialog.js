@@ -14,7 +14,7 @@ import { resumeForm, storeForm } from "../scanning/stored_form.js";
 import { showReminders, unsentText } from "../scanning/unsent.js";
 import { ownName, userName } from "../session.js";
 import { counted, nameText } from "../words.js";
-import { checkField, field, fieldRow, Question, Slip, textOf, wordField } from "./fields.js";
+import { checkField, field, fieldRow, Question, Slip, textOf, trimmedOf, wordField } from "./fields.js";
 import { canForce, forceFields, Shortage } from "./force.js";
 import {
   askAboutExpired,
@@ -30,11 +30,12 @@ import {
   refusalText,
   tellPending,
 } from "./outcomes.js";
-import { checkSteps, doubtsAbout } from "./review.js";
+import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
 
 /** @typedef {import('../calls.js').Command} Command */
 /** @typedef {import('../calls.js').Outcome} Outcome */
 /** @typedef {import('../dom.js').Child} Child */
+/** @typedef {import('../scanning/draft.js').Entry} Entry */
 /** A row of the preview: the subject, its current value, and its new value. @typedef {[Child | Child[], Child, Child]} Change */
 
 /**
@@ -54,6 +55,7 @@ import { checkSteps, doubtsAbout } from "./review.js";
  * @property {[string, string]} [heads] of the two values; default: Current, New
  * @property {(string | false)[]} [cautions] consequences that the changes do not show
  * @property {() => void} [onSend] called before each attempt by the user
+ * @property {() => void} [onUnchanged] called after an attempt that was refused
  * @property {(outcome: Outcome) => Outcome} [outcomeOf] picks the result that stands for independent steps
  * @property {(outcome: Outcome) => Child[] | Promise<Child[]>} done called on success; returns the notification
  * @property {(outcome: Outcome) => string | false} [refused] explains a refusal better than the ledger's message
@@ -64,7 +66,8 @@ import { checkSteps, doubtsAbout } from "./review.js";
  * @property {string} title
  * @property {string} [about] the subject in notifications; default: the title
  * @property {Child[]} fields
- * @property {string[]} reasons suggestions
+ * @property {string[]} [reasons] suggestions; omit them if the ledger stores no reason and no remark
+ * @property {boolean} [withoutRemark] the ledger stores the reason, but no remark
  * @property {string} [reason] the default; without one, the user must enter a reason
  * @property {import('../scanning/scan_list.js').ScanList} [list] its lines, among the fields or on the page
  * @property {(code: string) => boolean} [takeScan] for a form without a list; returns whether it took the scan
@@ -144,19 +147,22 @@ class TaskDialog {
     });
     actor.hidden = userName() !== ""; // the history records the authenticated user
     this.force = task.canForce && canForce() ? forceFields() : undefined;
+    this.continueButton = el("button", { class: "first" }, "Continue");
     this.form = el(
       "form",
       { onsubmit: (event) => this.#plan(event) },
       remoteHint(),
       task.fields,
       this.force,
-      fieldRow(wordField("Reason", "reason", task.reasons, { required: true, value: task.reason }), actor),
-      field("Remark", "remark", { placeholder: "Optional" }),
+      task.reasons
+        ? fieldRow(wordField("Reason", "reason", task.reasons, { required: true, value: task.reason }), actor)
+        : actor,
+      task.reasons && !task.withoutRemark && field("Remark", "remark", { placeholder: "Optional" }),
       el(
         "footer",
         {},
         el("button", { type: "button", onclick: () => this.#askToClose() }, "Close"),
-        el("button", { class: "first" }, "Continue"),
+        this.continueButton,
       ),
     );
     this.preview = el("form", { class: "preview", hidden: true });
@@ -182,6 +188,11 @@ class TaskDialog {
     }
     document.body.append(this.dialog);
     this.dialog.showModal();
+    if (!this.form.querySelector(".field:not([hidden]), .choice, .grid")) {
+      this.continueButton.focus(); // instead of Close
+    }
+    // Typing replaces a proposed id.
+    /** @type {HTMLInputElement | null} */ (this.form.querySelector("[name=id]:focus"))?.select();
     showReminders();
     if (task.skipsForm && !remoteHint() && this.form.checkValidity()) {
       void this.#skipForm();
@@ -308,9 +319,10 @@ class TaskDialog {
 
   /** Plans again if scans arrive meanwhile, so that the preview has them all. @param {FormData} data */
   async #preview(data) {
+    const reason = this.task.reasons ? trimmedOf(data, "reason", "Reason") : "";
     for (;;) {
       const plan = await this.task.plan(data);
-      checkSteps(plan, textOf(data, "reason"));
+      checkSteps(plan, reason);
       const doubts = await doubtsAbout(plan);
       if (!this.task.list?.isAheadOfReview) {
         this.#showPreview(plan, data, doubts);
@@ -341,12 +353,13 @@ class TaskDialog {
     this.#complain(preface ? `${preface}\n${message}` : message);
   }
 
-  /** Whether the preview still holds. If not, it is replaced. @param {Plan} plan @param {FormData} data */
-  async #isCurrent(plan, data) {
+  /** Whether the preview still holds. If not, it is replaced. @param {Plan} plan @param {FormData} data @param {Entry[]} entries of the preview */
+  async #isCurrent(plan, data, entries) {
     /** @param {Plan} each */
     const basisOf = (each) => JSON.stringify([each.basis, each.doubts]);
     this.#isChecking = true;
     try {
+      this.task.list?.draft.checkUnsent(entries);
       const fresh = await this.task.plan(data);
       if (basisOf(fresh) === basisOf(plan)) {
         return this.dialog.open;
@@ -368,8 +381,12 @@ class TaskDialog {
 
   /** @param {Plan} plan @param {FormData} data @param {string[]} doubts must be confirmed */
   #showPreview(plan, data, doubts) {
-    const audit = { actor: textOf(data, "actor"), reason: textOf(data, "reason"), remark: textOf(data, "remark") };
-    const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...request, ...audit } }));
+    const audit = {
+      actor: textOf(data, "actor"),
+      reason: textOf(data, "reason").trim(),
+      remark: textOf(data, "remark").trim(),
+    };
+    const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...audit, ...request } }));
     const words = `${this.task.about ?? this.task.title}: ${plan.words}`;
     const command = newCommand(steps, plan.independent ?? false, words, ledgerNow());
     command.rest = plan.rest && { method: plan.rest.method, request: { ...plan.rest.request, ...audit } };
@@ -403,14 +420,19 @@ class TaskDialog {
           doubts.map((text) => el("p", {}, text)),
           confirmation,
         ),
-      (plan.cautions ?? []).map((text) => text && el("p", { class: "caution" }, text)),
-      el("p", { class: "audit" }, `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. By ${audit.actor}.`),
+      [...(plan.cautions ?? []), ...cautionsAbout(plan)].map((text) => text && el("p", { class: "caution" }, text)),
+      el(
+        "p",
+        { class: "audit" },
+        audit.reason && `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. `,
+        `By ${audit.actor}.`,
+      ),
       el("footer", {}, back, apply),
     );
     this.preview.onsubmit = async (event) => {
       event.preventDefault();
       back.disabled = apply.disabled = true;
-      if (plan.basis === undefined || needsRetry(command) || (await this.#isCurrent(plan, data))) {
+      if (plan.basis === undefined || needsRetry(command) || (await this.#isCurrent(plan, data, entries))) {
         await this.#sendWith(plan, command, entries);
       }
       back.disabled = apply.disabled = false;
@@ -432,11 +454,11 @@ class TaskDialog {
     this.form.hidden = false;
     fill(this.told);
     const first = [...this.form.querySelectorAll("input")].find((input) => input.checkVisibility());
-    first?.focus();
+    (first ?? this.continueButton).focus();
     first?.select();
   }
 
-  /** @param {Plan} plan @param {Command} command @param {import('../scanning/draft.js').Entry[]} entries of the preview */
+  /** @param {Plan} plan @param {Command} command @param {Entry[]} entries of the preview */
   async #sendWith(plan, command, entries) {
     try {
       if (!needsRetry(command)) {
@@ -444,7 +466,7 @@ class TaskDialog {
       }
     } catch (error) {
       this.#back();
-      this.#complainOfPlan(error);
+      this.#complainOfPlan(error, "Nothing was changed.");
       return;
     }
     await this.#send(plan, command);
@@ -479,6 +501,7 @@ class TaskDialog {
       }
       if (!needsRetry(command)) {
         endSending(command, false);
+        plan.onUnchanged?.();
       }
       this.#fail(failureText(error, command), command);
     } finally {
@@ -501,6 +524,7 @@ class TaskDialog {
       tellPending(command, outcome);
     } else {
       this.#back();
+      plan.onUnchanged?.();
       if (outcome.verdict === "INSUFFICIENT_STOCK" || outcome.verdict === "LOT_BLOCKED") {
         this.#offerForce();
       }

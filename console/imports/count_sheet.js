@@ -160,8 +160,6 @@ export async function submitCountSheet(form) {
       ...(next === "" ? [] : [hint(`Only the first ${number(MAX_COUNTS_READ)} counts were searched for open ones.`)]),
       checkField("Add to quantities that were submitted before, as for a second shelf", "add"),
     ],
-    reasons: ["COUNT", "RECOUNT"],
-    reason: "COUNT",
     plan: (data) => planSubmission(form, data),
   });
 }

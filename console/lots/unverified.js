@@ -1,11 +1,10 @@
 // The stock levels whose lots may differ from the shelf, as the node lists them, and the count that verifies one.
 import { CallError } from "../calls.js";
 import { openTask } from "../forms/task_dialog.js";
-import { textOf } from "../forms/fields.js";
 import { action } from "../page.js";
 import { readWhole } from "../paging.js";
 import { mayStock } from "../scope.js";
-import { countIdField, planCount } from "../tasks/counts.js";
+import { countIdField, countIdOf, planCount } from "../tasks/counts.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { nameText } from "../words.js";
 import { MAX_LOT_ROWS } from "./records.js";
@@ -56,9 +55,10 @@ function countByLot({ sku, warehouse }) {
     fields: [countIdField()],
     reasons: [LOT_CHECK],
     reason: LOT_CHECK,
+    withoutRemark: true,
     skipsForm: true,
     async plan(data) {
-      const plan = await planCount(textOf(data, "id"), warehouse, [sku], false, { lots: sku });
+      const plan = await planCount(countIdOf(data), warehouse, [sku], false, { lots: sku });
       return { ...plan, cautions: ["Scan or enter every lot on the shelf, including expired and recalled ones."] };
     },
   });

@@ -1,13 +1,16 @@
 // What happens, as it happens; and what has happened before, page by page.
+import { href } from '../address.js';
 import { el, fill } from '../dom.js';
-import { filterForm } from '../filter.js';
+import { filterForm, warehouseChoice } from '../filter.js';
 import { activityChoice, activityFilter, historyTable } from '../history.js';
 import { List, MAX_ARRANGED_ROWS } from '../list.js';
 import { heading, panel } from '../page.js';
 import { dayRange } from '../reports/period.js';
 import { ownWarehouses } from '../scope.js';
+import { readSums } from '../stock_sums.js';
 import { EXPORT_ADVICE } from '../table.js';
-import { name, nameText, number } from '../words.js';
+import { inWarehouse, warehouseName } from '../warehouse_names.js';
+import { name, nameText, number, someOf } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
 
@@ -26,7 +29,9 @@ function merge(rows, most = SHOWN_MOST) {
 /** Of everything, or of one stock. @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function changesPage(address, again) {
   const sku = address.query.get('sku') ?? '';
-  const warehouse = Number(address.query.get('warehouse') ?? 0);
+  const chosen = () => Number(address.query.get('warehouse') ?? 0);
+  /** The one that is shown; 0: all. */
+  let warehouse = chosen();
   const table = historyTable('Changes', sku ? ['SKU', 'Warehouse'] : []);
   const list = new List(address, table, again);
   list.advice = `Choose dates to see older changes. ${EXPORT_ADVICE}`;
@@ -38,8 +43,32 @@ export function changesPage(address, again) {
   /** @param {string} field @param {string} label */
   const day = (field, label) => el('label', { class: 'inline' }, label, el('input', { type: 'date', name: field, value: address.query.get(field) }));
   const activity = activityChoice(address.query.get('activity'));
-  const filter = filterForm(address, again, [activity, day('since', 'From'), day('until', 'To')]);
+  const places = warehouseChoice(address, true);
+  if (sku) {
+    places.querySelector('option[value=""]')?.remove();
+  }
+  const filter = filterForm(address, again, [places, activity, day('since', 'From'), day('until', 'To')]);
   let shownRange = '';
+  const skuInput = el('input', { type: 'search', name: 'sku', value: sku, placeholder: 'SKU', 'aria-label': 'SKU', maxlength: 255, autocapitalize: 'off' });
+  // The columns depend on the SKU, so another one opens another page.
+  const openSku = () => (location.hash = href(['changes'], { ...Object.fromEntries(address.query), from: '', sku: skuInput.value }));
+  const skuForm = el('form', { class: 'filter', onchange: openSku, onsubmit: (event) => (event.preventDefault(), openSku()) }, skuInput);
+  const place = el('span');
+  const elsewhere = el('p', { class: 'note' });
+
+  /** The ledger lists the changes of a SKU for one warehouse. Without a choice, that is the first one that has it. @param {AbortSignal} signal */
+  async function chooseWarehouse(signal) {
+    const stocked = sku ? (await readSums([sku], signal))[0].places.flatMap(({ stock }) => stock?.warehouse ?? []) : [];
+    signal.throwIfAborted();
+    warehouse = chosen() || (sku ? (stocked[0] ?? ownWarehouses()[0] ?? 1) : 0);
+    const others = stocked.filter((each) => each !== warehouse).map((each) => warehouseName(each));
+    if (sku && [...places.options].some(({ value }) => value === String(warehouse))) {
+      places.value = String(warehouse);
+    }
+    fill(place, sku && inWarehouse(warehouse));
+    fill(elsewhere, others.length > 0 && `This SKU is also stocked in ${someOf(others)}. Choose a warehouse to see its changes.`);
+    elsewhere.hidden = others.length === 0;
+  }
 
   function turn() {
     isHeld = !isHeld;
@@ -60,14 +89,15 @@ export function changesPage(address, again) {
 
   return {
     title: sku ? `Changes to ${nameText(sku)}` : 'Changes',
-    node: el('div', {}, heading(sku ? ['Changes to ', name(sku)] : 'Changes', hold, table.saver), panel([filter, table.finder], list.node)),
+    node: el('div', {}, heading(sku ? ['Changes to ', name(sku), place] : 'Changes', hold, table.saver), panel([skuForm, filter, table.finder], elsewhere, list.node)),
     async refresh(signal) {
-      const asked = sku ? { sku, warehouse: warehouse || (ownWarehouses()[0] ?? 1) } : { allSkus: true, warehouse };
+      await chooseWarehouse(signal);
+      const asked = sku ? { sku, warehouse } : { allSkus: true, warehouse };
       const range = dayRange(address);
       table.only = activityFilter(activity.value);
       const rows = await list.read('ListHistory', 'rows', { ...asked, ...range, newestFirst: true }, signal);
-      if (JSON.stringify([range, activity.value]) !== shownRange) {
-        shownRange = JSON.stringify([range, activity.value]);
+      if (JSON.stringify([range, activity.value, warehouse]) !== shownRange) {
+        shownRange = JSON.stringify([range, activity.value, warehouse]);
         [table.rows, waiting, isHeld] = [[], [], false];
       }
       const read = new Set(rows.map(keyOf));
@@ -76,7 +106,7 @@ export function changesPage(address, again) {
       }
       await take(rows);
     },
-    warehouse: () => warehouse,
+    warehouse: chosen,
     heeds({ rows, left }) {
       if (address.query.has('since') || address.query.has('until')) {
         return list.isAtBeginning && left + rows.length > 0;

@@ -13,12 +13,12 @@ import { lotsColumn } from "../lots/records.js";
 import { LOT_CHECK } from "../lots/unverified.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { readAll } from "../paging.js";
-import { Draft } from "../scanning/draft.js";
 import { mayStockSome } from "../scope.js";
 import { Table } from "../table.js";
 import { cancelCount, openCount, submitAndPost, submitCount } from "../tasks/counts.js";
 import { warehouseName } from "../warehouse_names.js";
 import { change, counted, name, nameText, number, time, word } from "../words.js";
+import { draftOf, leftoverSection } from "./count_draft.js";
 
 /** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').Count} Count */
@@ -72,11 +72,6 @@ export function countsPage(address, again) {
     ),
     refresh: (signal) => list.show("ListCounts", "counts", {}, signal),
   };
-}
-
-/** @param {Count} count */
-function draftOf({ countId, openedAt }) {
-  return new Draft(`count ${openedAt} ${countId}`, `Count ${nameText(countId)}`, href(["count", countId]));
 }
 
 /** The entry form of an open count. Its lines are stored in the browser until they are submitted. @param {Count} count */
@@ -195,6 +190,7 @@ export function countPage(address, again) {
   const countId = address.path[1] ?? "";
   const head = el("div", { class: "numbers card" });
   const body = el("div");
+  const leftover = leftoverSection();
   const cancel = action("Cancel count", "", () => parts?.editor && cancelCount(countId, parts.editor.draft));
   /** @type {ReturnType<typeof countParts> | undefined} */
   let parts;
@@ -202,7 +198,7 @@ export function countPage(address, again) {
   cancel.hidden = true;
   return {
     title: `Count ${nameText(countId)}`,
-    node: el("div", {}, heading(["Count ", name(countId)], cancel), head, body),
+    node: el("div", {}, heading(["Count ", name(countId)], cancel), head, leftover.node, body),
     async refresh(signal) {
       /** @type {import('../messages.d.ts').GetCountResponse} */
       const { count } = await read("GetCount", { countId }, signal);
@@ -220,6 +216,9 @@ export function countPage(address, again) {
       if (parts?.entry) {
         parts.entry.hidden = count?.state !== "OPEN";
       }
+      if (count) {
+        await leftover.refresh(count, signal);
+      }
       await parts?.list.show(
         "ListCountLines",
         "lines",
@@ -227,6 +226,6 @@ export function countPage(address, again) {
         signal,
       );
     },
-    heeds: () => isOpen, // other people's submissions write no history
+    heeds: () => isOpen || parts === undefined, // other people's submissions write no history
   };
 }

@@ -109,6 +109,6 @@ export function orderPage(address) {
     title: `Order ${nameText(orderId)}`,
     node: el('div', {}, heading(['Order ', name(orderId)], ...buttons), missing, content),
     refresh,
-    heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId === orderId),
+    heeds: ({ rows, left: others }) => !order || others > 0 || rows.some((row) => row.orderId === orderId),
   };
 }

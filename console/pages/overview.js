@@ -13,7 +13,7 @@ import { COSTLY_REST_MS, paced } from "../pacing.js";
 import { readAll } from "../paging.js";
 import { DayChart, salesSeries, tile } from "../reports/charts.js";
 import { topBars } from "../reports/kinds.js";
-import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
+import { incompleteNotice, periodChoice, periodOf, timeBasisText } from "../reports/period.js";
 import { readSummary, ReportTimeout } from "../reports/reader.js";
 import { mayStock, mayStockSome, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
@@ -206,7 +206,7 @@ function salesPart(address) {
   return {
     tiles,
     notice,
-    sales: section("Sales over time", [age], chart.node),
+    sales: section("Sales over time", [age], chart.node, el("p", { class: "note" }, timeBasisText(true))),
     best: section("Best sellers", [links[0]], best),
     low: section("Low and sold-out stock", [links[1]], low.node),
     refresh: paced(

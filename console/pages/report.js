@@ -8,7 +8,7 @@ import { action, heading, primaryAction, section } from "../page.js";
 import { applySuggestions, countClass } from "../reports/actions.js";
 import { DayChart, tile } from "../reports/charts.js";
 import { kinds, timeBasisChoice } from "../reports/kinds.js";
-import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
+import { incompleteNotice, periodChoice, periodOf, timeBasisText } from "../reports/period.js";
 import { readReport, readReportRows, ReportTimeout } from "../reports/reader.js";
 import { mayStockSome } from "../scope.js";
 import { Selection } from "../selection.js";
@@ -97,6 +97,7 @@ export function reportPage(address, again) {
     ...(kind.controls?.(address) ?? []),
     el("input", { ...prefix, placeholder: "SKU starts with", "aria-label": "SKU starts with" }),
   ]);
+  const basis = el("span");
   const menu = tabs(address, name);
   const daily = kind.daily && new DayChart(kind.daily.series);
   const dailyCard = daily && section(kind.daily?.title, [], daily.node);
@@ -151,13 +152,14 @@ export function reportPage(address, again) {
       heading("Reports", table.saver, mayStockSome() && task),
       menu.node,
       el("div", { class: "toolbar" }, filter),
-      el("p", { class: "note" }, kind.about),
+      el("p", { class: "note" }, kind.about, " ", basis),
       status,
       content,
     ),
     async refresh(signal) {
       const asked = { ...request(), maxRows: ROWS };
       menu.update();
+      fill(basis, timeBasisText(kind.isByOccurred || query.get("by") === "occurred"));
       if (JSON.stringify(asked) === timedOutRequest) {
         return;
       }

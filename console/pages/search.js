@@ -10,7 +10,7 @@ import { hasItems } from "../items.js";
 import { supportsLots } from "../lots/records.js";
 import { heading, section } from "../page.js";
 import { readAll } from "../paging.js";
-import { matchLabel } from "../scanning/codes.js";
+import { itemsWithBarcode, matchLabel } from "../scanning/codes.js";
 import { GROUP_SEPARATOR, looksLikeGs1 } from "../scanning/gs1.js";
 import { readStockedSkus } from "../sku_list.js";
 import { readSums } from "../stock_sums.js";
@@ -62,6 +62,9 @@ async function skusOf(method, part, request, signal) {
 
 /** @param {object} request @param {AbortSignal} [signal] */
 const itemSkus = async (request, signal) => (hasItems() ? skusOf("SearchItems", "items", request, signal) : []);
+
+/** @param {string} barcode */
+const barcodedSkus = async (barcode) => (await ifPossible(itemsWithBarcode(barcode)))?.map(({ sku }) => sku) ?? [];
 
 /** @param {string} orderId @param {AbortSignal} [signal] */
 async function findOrder(orderId, signal) {
@@ -116,11 +119,7 @@ async function matchId(text) {
   if (!isSearchable(text)) {
     return undefined;
   }
-  const [barcoded, order, transfer] = await Promise.all([
-    itemSkus({ barcode: text }),
-    findOrder(text),
-    findTransfer(text),
-  ]);
+  const [barcoded, order, transfer] = await Promise.all([barcodedSkus(text), findOrder(text), findTransfer(text)]);
   const [own, byBarcode] = await readSums(barcoded.length === 1 ? [text, barcoded[0]] : [text]);
   const sum = own.places.length > 0 ? own : byBarcode;
   return sum ? stockHref(sum.sku, 0) : order ? href(["order", text]) : transfer && href(["transfer", text]);
@@ -146,7 +145,7 @@ async function withSums(skus, maxLevels, signal) {
 /** @param {string} text @param {number} maxLevels @param {AbortSignal} signal */
 async function findSkus(text, maxLevels, signal) {
   const [barcoded, stocked, named] = await Promise.all([
-    itemSkus({ barcode: text }, signal),
+    barcodedSkus(text),
     Promise.all(spellings(text).map((prefix) => ifPossible(readStockedSkus(prefix, MAX_SKUS + 1, signal)))),
     /[\p{L}\p{N}]/u.test(text) ? itemSkus({ query: text }, signal) : [],
   ]);

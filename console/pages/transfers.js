@@ -15,7 +15,7 @@ import { mayRead, mayStock, mayStockSome, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
 import { cancelTransfer, expectDelivery, moveStock, pendingTexts, receiveTransfer } from "../tasks/transfers.js";
 import { warehouseName } from "../warehouse_names.js";
-import { dayText, name, nameText, number, time } from "../words.js";
+import { dayText, name, nameText, number, someOf, time } from "../words.js";
 
 /** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
@@ -27,9 +27,34 @@ const MAX_SEARCHED = 1000;
 export const MAX_SEARCHED_PAGES = 5;
 /** Of one stock level, while the transfer was open. */
 const MAX_HISTORY_ROWS = 10000;
+const MAX_SOURCES_NAMED = 3;
+const MAX_DETAILED = 100;
 
 /** @param {Transfer} transfer */
-const sourceText = (transfer) => (transfer.fromOutside ? "Supplier" : "Warehouse");
+function sourceText({ fromOutside, lines, progress }) {
+  const sources = new Set([...progress, ...lines].map(({ warehouse }) => warehouseName(warehouse)));
+  return fromOutside ? "Supplier" : someOf([...sources], MAX_SOURCES_NAMED) || "Warehouse";
+}
+
+/** A list has neither the lines nor the sources of a closed transfer, so the first ones are read singly, once each. */
+class ClosedDetails {
+  /** @type {Map<string, Transfer>} */
+  #known = new Map();
+
+  /** @param {Transfer[]} rows @param {AbortSignal} signal */
+  async complete(rows, signal) {
+    /** @param {Transfer} row */
+    const keyOf = (row) => `${row.closedAt} ${row.transferId}`;
+    const known = new Map();
+    for (const row of rows.filter(({ closedAt }) => closedAt).slice(0, MAX_DETAILED)) {
+      const whole = this.#known.get(keyOf(row)) ?? (await closedTransfer(row.transferId, signal)) ?? row;
+      this.#known.set(keyOf(row), whole); // survives a refresh that is aborted
+      known.set(keyOf(row), whole);
+    }
+    this.#known = known;
+    return rows.map((row) => known.get(keyOf(row)) ?? row);
+  }
+}
 
 /** @param {Progress | undefined} progress */
 const inTransit = (progress) => progress && progress.shipped - progress.received - progress.lost - progress.cancelled;
@@ -77,8 +102,9 @@ export const transferColumns = {
     head: "Lines",
     kind: "number",
     value: (transfer) => transfer.lineCount,
-    still: (transfer) => transfer.lineCount === 0,
+    text: (transfer) => transfer.progress.length || transfer.lineCount || undefined,
   },
+  received: { head: "Received", csv: null, kind: "number", quiet: true, value: (transfer) => transfer.total?.received },
   units: {
     head: "Units in transit",
     csv: null,
@@ -123,6 +149,7 @@ export function transfersPage(address, again) {
     "No deliveries or transfers found.",
   );
   const list = new List(address, table, again);
+  const details = new ClosedDetails();
   const states = choice(address, "state", "Filter transfers", [
     ["", "In transit"],
     ["closed", "Closed"],
@@ -154,7 +181,10 @@ export function transfersPage(address, again) {
         await table.show(found);
       } else {
         list.keep = goingTo(warehouse);
-        await list.show("ListTransfers", "transfers", { closed: address.query.get("state") === "closed" }, signal);
+        const request = { closed: address.query.get("state") === "closed" };
+        await table.show(
+          await details.complete(await list.read("ListTransfers", "transfers", request, signal), signal),
+        );
       }
     },
     warehouse: () => Number(address.query.get("warehouse") ?? 0),
@@ -285,6 +315,7 @@ export function transferPage(address) {
   let open;
   /** @type {string[]} */
   let pending = [];
+  let isMissing = false;
   const head = el("div", { class: "numbers card" });
   const lines = new Table(
     `Lines of transfer ${nameText(transferId)}`,
@@ -327,7 +358,7 @@ export function transferPage(address) {
       const waiting = transfer ? await pendingTexts(transferId, signal) : [];
       await lines.show(shown ? lineRows(shown, damaged.bySku) : []);
       signal.throwIfAborted(); // a newer refresh may have finished meanwhile
-      [open, pending] = [transfer, waiting];
+      [open, pending, isMissing] = [transfer, waiting, !shown];
       buttons[0].hidden = !open || !mayCancel(open);
       buttons[1].hidden = !open || !mayReceive(open);
       const closing = open ? "This id was also used by an earlier transfer, closed " : "Closed ";
@@ -348,6 +379,10 @@ export function transferPage(address) {
     },
     // A scoped user's feed lacks the transfer's other warehouse.
     heeds: ({ rows, left }) =>
-      ownWarehouses().length > 0 || pending.length > 0 || left > 0 || rows.some((row) => row.orderId === transferId),
+      isMissing ||
+      ownWarehouses().length > 0 ||
+      pending.length > 0 ||
+      left > 0 ||
+      rows.some((row) => row.orderId === transferId),
   };
 }

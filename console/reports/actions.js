@@ -5,9 +5,9 @@ import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { hasItems } from "../items.js";
 import { mayStock } from "../scope.js";
-import { countIdField, planCount } from "../tasks/counts.js";
+import { countIdField, countIdOf, planCount } from "../tasks/counts.js";
 import { planPolicies } from "../tasks/policies.js";
-import { newImportId, rememberImport } from "../tasks/undo.js";
+import { forgetImport, newImportId, rememberImport } from "../tasks/undo.js";
 import { counted, number } from "../words.js";
 import { hasShortHistory } from "./kinds.js";
 import { readReportRows } from "./reader.js";
@@ -48,11 +48,12 @@ export function countClass(request) {
     ],
     reasons: ["CYCLE_COUNT"],
     reason: "CYCLE_COUNT",
+    withoutRemark: true,
     async plan(data) {
       const warehouse = await warehouseOf(data, "warehouse");
       const rows = await allRows({ ...request, warehouse, abcClass: textOf(data, "class") });
       const skus = rows.filter((row) => Number(row.stockLevels) > 0).map(({ sku }) => sku);
-      return planCount(textOf(data, "id"), warehouse, skus, false);
+      return planCount(countIdOf(data), warehouse, skus, false);
     },
   });
 }
@@ -89,6 +90,7 @@ export function applySuggestions(request, selected, table) {
       return {
         ...plan,
         onSend: () => importId && rememberImport(importId, "Reorder suggestions", plan.steps.length),
+        onUnchanged: () => forgetImport(importId),
         done: async (outcome) => [...(await plan.done(outcome)), importId && " You can undo this on the Import page."],
       };
     },

@@ -214,7 +214,7 @@ export const kinds = {
     title: "Reorder",
     kind: "REPORT_KIND_REORDER",
     about:
-      "Forecasts weekly demand from sales and backorders, without the days that were sold out. The suggested threshold covers the lead time, with a buffer for the chosen service level.",
+      "Forecasts weekly demand from sales and backorders, without the days that were sold out. The suggested threshold covers the lead time, with a buffer for the chosen service level. Deliveries without an expected date are ignored.",
     days: 182,
     isByOccurred: true,
     notice: (totals) =>

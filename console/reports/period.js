@@ -65,6 +65,12 @@ export function periodChoice({ query }, usualDays) {
   return [select, ...dates];
 }
 
+/** @param {boolean} isByOccurred */
+export const timeBasisText = (isByOccurred) =>
+  isByOccurred
+    ? "By time of occurrence: a sale that was reported late counts on the day when it was made."
+    : "By booking time: a sale that was reported late counts on the day when it was booked.";
+
 /** Says so if the period reaches beyond the retained history. @param {import('../messages.d.ts').GetReportResponse} report */
 export function incompleteNotice({ incompleteUntil }) {
   return (

@@ -66,6 +66,12 @@ export async function itemsWithGtin(gtin) {
   return (await Promise.all(forms.map((barcode) => searchItems({ barcode })))).flat();
 }
 
+/** An exact match wins. Otherwise a UPC-A also matches its EAN-13, and the reverse. @param {string} barcode */
+export async function itemsWithBarcode(barcode) {
+  const exact = await searchItems({ barcode });
+  return exact.length === 0 && /^(\d{8}|\d{12,14})$/.test(barcode) ? itemsWithGtin(barcode.padStart(14, "0")) : exact;
+}
+
 /** @param {string} code a GS1 barcode @returns {Promise<Match>} */
 export async function matchLabel(code) {
   const label = parseGs1(code);
@@ -88,7 +94,7 @@ async function exactSku(code) {
   if (first?.sku === code) {
     return code;
   }
-  const items = await searchItems({ barcode: code });
+  const items = await itemsWithBarcode(code);
   if (items.length > 1) {
     throw new UnclearCode(`Several SKUs have the barcode ${code}. Choose one.`, choicesOf(items));
   }
@@ -115,7 +121,8 @@ async function skuNamed(text) {
  * @param {boolean} acceptsNew offers the code as a new SKU
  * @returns {Promise<Match>}
  */
-export async function matchScan({ code, sku: chosen }, acceptsNew) {
+export async function matchScan(scan, acceptsNew) {
+  const { code, sku: chosen } = scan;
   if (chosen !== undefined) {
     const isLabel =
       looksLikeGs1(code) && (code.includes(GROUP_SEPARATOR) || (await searchItems({ barcode: code })).length === 0);
@@ -127,6 +134,9 @@ export async function matchScan({ code, sku: chosen }, acceptsNew) {
   }
   if (looksLikeGs1(code)) {
     return matchLabel(code);
+  }
+  if (code !== code.trim() && code.trim() !== "") {
+    return matchScan({ ...scan, code: code.trim() }, acceptsNew);
   }
   const named = await skuNamed(code);
   if (named !== undefined) {

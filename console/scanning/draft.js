@@ -201,12 +201,31 @@ export class Draft {
     this.update((content) => Object.assign(content, { scans: [], entries: [] }));
   }
 
-  /** Moves the previewed entries to their command. Units that were scanned since stay. @param {Command} command @param {Entry[]} entries */
-  beginSending(command, entries) {
+  /** Hands the unsent scans and entries, with their times, to another list. @param {Draft} other */
+  moveTo(other) {
+    const { scans, entries } = this.read();
+    other.update((content) => {
+      const shared = entries.find(({ sku }) => content.entries.some((entry) => entry.sku === sku));
+      if (shared) {
+        throw new Slip(`Your list for ${other.title} also has ${shared.sku}. Submit or discard that list first.`);
+      }
+      content.entries.push(...entries);
+      content.scans.push(...scans);
+    });
+    this.discard();
+  }
+
+  /** Throws a Slip unless the list still has the previewed entries. @param {Entry[]} entries */
+  checkUnsent(entries) {
     const current = new Set(this.read().entries.map(({ id }) => id));
     if (!entries.every(({ id }) => current.has(id))) {
-      throw new Slip("Nothing was changed, because the list was edited or sent in another tab. Review it again.");
+      throw new Slip("The list was edited or sent in another tab. Review it again.");
     }
+  }
+
+  /** Moves the previewed entries to their command. Units that were scanned since stay. @param {Command} command @param {Entry[]} entries */
+  beginSending(command, entries) {
+    this.checkUnsent(entries);
     this.#record({ submission: { command: { ...command, sent: true, inDoubt: true }, entries } });
   }
 

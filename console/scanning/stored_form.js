@@ -4,7 +4,7 @@ import { unlessScanned } from "./scanner.js";
 /** @typedef {import('./draft.js').Draft} Draft */
 
 /** The list stores its own fields, and forcing has to be chosen again. */
-const UNSTORED = "[name=scan], [name=actor], .grid *, .force *, [type=checkbox]";
+const UNSTORED = "[name=scan], [name=actor], .grid *, .force *";
 
 /** @param {HTMLFormElement} form */
 function storedInputs(form) {
@@ -15,7 +15,9 @@ function storedInputs(form) {
 /** An empty draft stores nothing. @param {HTMLFormElement} form @param {Draft} draft */
 export function storeForm(form, draft) {
   const chosen = storedInputs(form).filter((input) => input.type !== "radio" || input.checked);
-  const fields = Object.fromEntries(chosen.map(({ name, value }) => [name, value]));
+  const fields = Object.fromEntries(
+    chosen.map(({ name, type, value, checked }) => [name, type === "checkbox" && !checked ? "" : value]),
+  );
   draft.update((content) => (content.fields = fields));
 }
 
@@ -26,7 +28,12 @@ export function resumeForm(form, draft) {
     if (input.type === "radio" && input.value !== fields[input.name]) {
       continue;
     }
-    Object.assign(input, input.type === "radio" ? { checked: true } : { value: fields[input.name] });
+    Object.assign(
+      input,
+      ["radio", "checkbox"].includes(input.type)
+        ? { checked: fields[input.name] !== "" }
+        : { value: fields[input.name] },
+    );
     input.dispatchEvent(new Event("input", { bubbles: true }));
   }
   const store = () => storeForm(form, draft);

@@ -1,6 +1,6 @@
 // The reminder above every page of the lists that were scanned or entered, but not sent.
 import { el, fill } from "../dom.js";
-import { counted } from "../words.js";
+import { counted, nameText } from "../words.js";
 import { drafts, unitsIn, whenDraftsChange } from "./draft.js";
 
 /** @typedef {import('./draft.js').Draft} Draft */
@@ -19,6 +19,34 @@ export function unsentText(draft) {
   return parts.filter(Boolean).join(" and ");
 }
 
+/** Shows the lines, which their task cannot do once its document is closed. @param {Draft} draft */
+function view(draft) {
+  const { title, entries, scans } = draft.read();
+  const lines = [
+    ...entries.map(
+      ({ sku, lot, quantity }) => `${nameText(sku)}${lot ? `, lot ${nameText(lot.name)}` : ""}: ${quantity}`,
+    ),
+    ...scans.map(({ code }) => `Unmatched scan: ${code}`),
+  ];
+  const dialog = el(
+    "dialog",
+    { "aria-labelledby": "unsent-title", onclose: () => dialog.remove() },
+    el("h2", { id: "unsent-title" }, `Not sent yet: ${title}`),
+    el(
+      "form",
+      { method: "dialog" },
+      el(
+        "ul",
+        { class: "plain" },
+        lines.map((line) => el("li", {}, line)),
+      ),
+      el("footer", {}, el("button", { class: "first" }, "Close")),
+    ),
+  );
+  document.body.append(dialog);
+  dialog.showModal();
+}
+
 /** @param {Draft} draft */
 function reminder(draft) {
   const { title, address } = draft.read();
@@ -28,6 +56,7 @@ function reminder(draft) {
     { class: "trouble warn" },
     el("span", {}, "Not sent yet: ", el("strong", {}, title), `, ${unsentText(draft)}.`),
     el("a", { href: address }, "Resume"),
+    el("button", { type: "button", class: "quiet", onclick: () => view(draft) }, "View"),
     el("button", { type: "button", class: "quiet", onclick: discard }, "Discard"),
   );
 }

@@ -139,7 +139,6 @@ export function approveAdjustment(waiting) {
     ...titleOf(waiting, "Approve adjustment for"),
     wide: waiting.command === "undo_import",
     fields: [requestText(waiting)],
-    reasons: ["CHECKED", "COUNTED AGAIN"],
     plan: () => planApproval(waiting),
   });
 }
@@ -202,7 +201,6 @@ export function approveMany(selected) {
     title: `Approve ${counted(selected.length, "pending change")}`,
     wide: true,
     fields: [],
-    reasons: ["CHECKED", "COUNTED AGAIN"],
     plan: (data) => planApprovals(selected, textOf(data, "actor")),
   });
 }

@@ -12,6 +12,7 @@ import {
   textOf,
   wordField,
 } from "../forms/fields.js";
+import { barcodeDoubt } from "../forms/lookalikes.js";
 import { openTask } from "../forms/task_dialog.js";
 import { hasLedgerVersion } from "../live.js";
 import { hasStock, warehouseName, warehouseNumbers } from "../warehouse_names.js";
@@ -44,18 +45,17 @@ export function editItem(sku, shown) {
   openTask({
     title: `Edit item ${nameText(sku)}`,
     fields: [field("Name", "name", { value: shown?.name, autofocus: true }), barcodeField(shown?.barcode)],
-    reasons: ["EDIT"],
-    reason: "EDIT",
     async plan(data) {
       /** @type {import('../messages.d.ts').GetItemResponse} */
       const { item } = await readNow("GetItem", { sku });
-      const wanted = { name: textOf(data, "name"), barcode: textOf(data, "barcode") };
+      const wanted = { name: textOf(data, "name"), barcode: textOf(data, "barcode").trim() };
       const { fields, changes } = edits({ name: "Name", barcode: "Barcode" }, { ...shown }, { ...item }, wanted);
       if (changes.length === 0) {
         throw new Slip("There are no changes to save.");
       }
       return {
         steps: [{ method: "PutItem", request: { sku, ...fields } }],
+        doubts: ["barcode" in fields && (await barcodeDoubt(sku, wanted.barcode))],
         words: "Save item",
         changes,
         done: () => [`Item ${nameText(sku)} was saved.`],
@@ -155,8 +155,6 @@ export function editWarehouse(shown, next) {
         ),
       checkField("Accepts orders", "enabled", shown.enabled ?? true),
     ],
-    reasons: ["EDIT"],
-    reason: "EDIT",
     plan: (data) => planWarehouse(shown, data),
   });
 }

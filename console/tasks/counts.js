@@ -2,7 +2,7 @@
 import { href } from "../address.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
-import { checkField, field, fieldRow, Question, radioField, Slip, textOf } from "../forms/fields.js";
+import { checkField, field, fieldRow, Question, radioField, Slip, textOf, trimmedOf } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
 import { approvalRules } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
@@ -13,6 +13,7 @@ import { markAdvice } from "../lots/marks.js";
 import { readAll, readWhole } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { unsentText } from "../scanning/unsent.js";
+import { userName } from "../session.js";
 import { warehouseName } from "../warehouse_names.js";
 import { change, counted, name, nameText, number, someOf } from "../words.js";
 import { adjustmentDoubts, movedSkus } from "./count_conflicts.js";
@@ -25,6 +26,8 @@ import { levelsNow, shift, suggestId } from "./levels.js";
 
 /** A preview reads no more lines than this. */
 const MAX_LINES_READ = 100000;
+/** Of one command. */
+const MAX_NAMED_LINES = 10000;
 
 /** @param {string} countId */
 const countLink = (countId) => el("a", { href: href(["count", countId]) }, name(countId));
@@ -46,6 +49,9 @@ async function openCountNow(countId) {
 /* ---- open ---- */
 
 export const countIdField = () => field("Name of the count", "id", { required: true, value: suggestId("count") });
+
+/** @param {FormData} data */
+export const countIdOf = (data) => trimmedOf(data, "id", "Name of the count");
 
 /**
  * @param {string} countId @param {number} warehouse
@@ -107,10 +113,11 @@ export function openCount() {
     ],
     reasons: ["CYCLE_COUNT", "YEAR_END", "SPOT_CHECK"],
     reason: "CYCLE_COUNT",
+    withoutRemark: true,
     async plan(data) {
       const lines = await editor.lines();
       const skus = some.checked ? lines.map(({ sku }) => sku) : null;
-      return planCount(textOf(data, "id"), await warehouseOf(data, "warehouse"), skus, data.has("strict"));
+      return planCount(countIdOf(data), await warehouseOf(data, "warehouse"), skus, data.has("strict"));
     },
   });
 }
@@ -215,8 +222,6 @@ export function submitCount(countId, editor, next) {
     about: `Count ${nameText(countId)}`,
     list: editor,
     fields: [choice],
-    reasons: ["COUNT", "RECOUNT"],
-    reason: "COUNT",
     skipsForm: true,
     next,
     plan: (data) => planSubmission(countId, editor, choice, data),
@@ -254,8 +259,13 @@ function postedRows({ sku, onHand, difference, lotDifferences }) {
   return [shift(itemLabel(sku), onHand, Math.max(difference, -onHand)), ...lots];
 }
 
-/** @param {string} countId @param {LineEditor} editor @returns {Promise<Plan>} */
-async function planPosting(countId, editor) {
+/**
+ * Leaves out the large differences that the user has counted, so that two people can post each other's lines.
+ * @param {string} countId @param {LineEditor} editor @param {string} actor
+ * @param {Set<string>} refused SKUs to which the user has added a shelf. Only a refusal shows that.
+ * @returns {Promise<Plan>}
+ */
+async function planPosting(countId, editor, actor, refused) {
   await refuseUnsent(countId, editor);
   const { totals, warehouse } = await openCountNow(countId);
   if (!totals?.counted) {
@@ -267,19 +277,37 @@ async function planPosting(countId, editor) {
   if (stale.length > 0) {
     throw new Slip(`Count these SKUs again first, because their stock changed after counting: ${someOf(stale)}.`);
   }
-  const different = unposted.filter((line) => largestDifference(line) > 0);
+  const { limit } = await approvalRules();
+  /** @param {string} other */
+  const isUser = (other) => (userName() ? other === actor : other.toLowerCase() === actor.toLowerCase());
+  /** @param {CountedLine} line */
+  const isOwn = (line) => refused.has(line.sku) || (limit > 0 && largestDifference(line) > limit && isUser(line.actor));
+  const own = unposted.filter(isOwn).map(({ sku }) => nameText(sku));
+  const posted = own.length > 0 ? unposted.filter((line) => !isOwn(line)).slice(0, MAX_NAMED_LINES) : unposted;
+  const waits = `Someone else must post the large differences that you counted: ${someOf(own)}.`;
+  if (own.length > 0 && posted.length === 0) {
+    throw new Slip(waits);
+  }
+  const different = posted.filter((line) => largestDifference(line) > 0);
   const short = different.filter((line) => line.onHand + line.difference < line.reserved);
-  const [{ limit }] = await Promise.all([approvalRules(), loadItems(different.map(({ sku }) => sku))]);
-  const large = different.filter((line) => limit > 0 && largestDifference(line) > limit);
+  await loadItems(different.map(({ sku }) => sku));
   const advice = await markAdvice(
-    unposted.filter((line) => line.byLot).map(({ sku }) => sku),
+    posted.filter((line) => line.byLot).map(({ sku }) => sku),
     warehouse,
   );
   const doubts = await adjustmentDoubts(different, warehouse);
   await refuseUnsent(countId, editor); // scans may have arrived during the reads
   return {
-    steps: [{ method: "PostCount", request: { countId } }],
-    basis: JSON.stringify(different.map(({ sku, difference, lotDifferences }) => [sku, difference, lotDifferences])),
+    steps: [
+      {
+        method: "PostCount",
+        request: { countId, lines: own.length > 0 ? posted.map(({ sku }) => ({ sku })) : undefined },
+      },
+    ],
+    basis: JSON.stringify([
+      own,
+      different.map(({ sku, difference, lotDifferences }) => [sku, difference, lotDifferences]),
+    ]),
     doubts,
     words: `Post ${counted(different.length, "difference")}`,
     heads: ["On hand", "New"],
@@ -289,19 +317,29 @@ async function planPosting(countId, editor) {
       uncounted.rows.length > 0 &&
         `${uncounted.next ? "More than " : ""}${counted(uncounted.rows.length, "SKU was", "SKUs were")} not counted, and will not be changed.`,
       short.length > 0 && `${counted(short.length, "stock level")} will have fewer units than orders have reserved.`,
-      large.length > 0 &&
-        `${counted(large.length, "difference exceeds", "differences exceed")} ${number(limit)} units, so only someone who did not count those SKUs can post this.`,
-      "Posting closes the count.",
+      own.length > 0 ? `${waits} The count stays open for that.` : "Posting closes the count.",
     ],
-    done: () => ["Count ", countLink(countId), " was posted.", ...advice],
-    refused: ({ verdict }) =>
-      verdict === "NOT_APPROVED" &&
-      "A large difference must be posted by someone other than the person who counted it.",
+    done: () => [
+      "Count ",
+      countLink(countId),
+      own.length > 0 ? ` was posted in part. ${waits}` : " was posted.",
+      ...advice,
+    ],
+    refused({ verdict, failedLines }) {
+      const skus = failedLines.filter(({ reason }) => reason === "NOT_APPROVED").map(({ sku }) => sku);
+      skus.forEach((sku) => refused.add(sku));
+      return (
+        verdict === "NOT_APPROVED" &&
+        `A large difference must be posted by someone who did not count it: ${someOf(skus.map(nameText))}. Continue to post the other lines.`
+      );
+    },
   };
 }
 
 /** @param {string} countId @param {LineEditor} editor */
 function postCount(countId, editor) {
+  /** @type {Set<string>} */
+  const refused = new Set();
   openTask({
     title: `Post count ${nameText(countId)}`,
     about: `Count ${nameText(countId)}`,
@@ -309,7 +347,7 @@ function postCount(countId, editor) {
     reasons: ["COUNT"],
     reason: "COUNT",
     skipsForm: true,
-    plan: () => planPosting(countId, editor),
+    plan: (data) => planPosting(countId, editor, textOf(data, "actor"), refused),
   });
 }
 
@@ -328,7 +366,6 @@ export function cancelCount(countId, draft) {
     title: `Cancel count ${nameText(countId)}`,
     about: `Count ${nameText(countId)}`,
     fields: [],
-    reasons: ["MISTAKE", "POSTPONED"],
     async plan() {
       const { totals } = await openCountNow(countId);
       const unposted = (totals?.counted ?? 0) - (totals?.posted ?? 0);

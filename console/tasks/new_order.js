@@ -2,7 +2,7 @@
 import { href } from "../address.js";
 import { CallError, readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
-import { field, fieldRow, selectField, Slip, textOf } from "../forms/fields.js";
+import { field, fieldRow, selectField, Slip, textOf, trimmedOf } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
 import { termsFields, termsOf } from "../forms/order_terms.js";
 import { openTask } from "../forms/task_dialog.js";
@@ -120,7 +120,7 @@ async function checkStock(lines, terms, lots) {
 
 /** @param {LineEditor} editor @param {FormData} data @returns {Promise<Plan>} */
 async function planOrder(editor, data) {
-  const orderId = textOf(data, "id");
+  const orderId = trimmedOf(data, "id", "Order id");
   const { verb, result, method, confirm } = KINDS[textOf(data, "kind")];
   const terms = termsOf(data);
   const { placement, fill, purchaseLimits } = terms;

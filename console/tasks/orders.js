@@ -125,30 +125,25 @@ export function extendOrder(shown) {
     3600,
   );
   const fields = [fieldRow(quantityField("Hold for", "duration", { autofocus: true }), units)];
-  openOrderTask(
-    shown,
-    "Extend",
-    { fields, reasons: ["PAYMENT_PENDING", "CUSTOMER_REQUEST"], reason: "PAYMENT_PENDING" },
-    async (order, data) => {
-      const seconds = positiveQuantityOf(data, "duration", "Hold for") * Number(textOf(data, "unit"));
-      const until = ledgerNow() + seconds * 1000;
-      if (order.state !== "ACTIVE" || order.confirmedAt) {
-        throw new Slip(`This order cannot be extended: it is ${orderStatus(order)}.`);
-      }
-      if (until <= Date.parse(order.expiresAt ?? "")) {
-        throw new Slip(`The hold already lasts until ${timeText(order.expiresAt ?? "")}. Enter a longer duration.`);
-      }
-      if (Number.isNaN(new Date(until).getTime())) {
-        throw new Slip("This duration is too long.");
-      }
-      return {
-        steps: [{ method: "Extend", request: { orderId: order.orderId, ttl: `${seconds}s` } }],
-        words: "Extend hold",
-        changes: [["Hold expires", timeText(order.expiresAt ?? ""), timeText(until)]],
-        done: ({ expiresAt }) => notice(order.orderId, `is held until ${timeText(expiresAt ?? until)}`)(),
-      };
-    },
-  );
+  openOrderTask(shown, "Extend", { fields }, async (order, data) => {
+    const seconds = positiveQuantityOf(data, "duration", "Hold for") * Number(textOf(data, "unit"));
+    const until = ledgerNow() + seconds * 1000;
+    if (order.state !== "ACTIVE" || order.confirmedAt) {
+      throw new Slip(`This order cannot be extended: it is ${orderStatus(order)}.`);
+    }
+    if (until <= Date.parse(order.expiresAt ?? "")) {
+      throw new Slip(`The hold already lasts until ${timeText(order.expiresAt ?? "")}. Enter a longer duration.`);
+    }
+    if (Number.isNaN(new Date(until).getTime())) {
+      throw new Slip("This duration is too long.");
+    }
+    return {
+      steps: [{ method: "Extend", request: { orderId: order.orderId, ttl: `${seconds}s` } }],
+      words: "Extend hold",
+      changes: [["Hold expires", timeText(order.expiresAt ?? ""), timeText(until)]],
+      done: ({ expiresAt }) => notice(order.orderId, `is held until ${timeText(expiresAt ?? until)}`)(),
+    };
+  });
 }
 
 /** @param {Line[]} held */

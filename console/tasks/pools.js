@@ -1,6 +1,6 @@
 // Tasks on pools of warehouses: put and remove.
 import { readNow } from "../calls.js";
-import { field, hint, Slip, textOf } from "../forms/fields.js";
+import { field, hint, Slip, textOf, trimmedOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { readAll } from "../paging.js";
 import { warehouseName, warehouseNumber } from "../warehouse_names.js";
@@ -61,10 +61,8 @@ export function editPool(shown) {
       !shown && field("Name", "pool", { required: true, autofocus: true, autocapitalize: "off" }),
       field("Warehouses", "warehouses", list, hint("Names or numbers in order of preference, separated by commas.")),
     ],
-    reasons: ["EDIT"],
-    reason: "EDIT",
     async plan(data) {
-      const pool = shown?.pool ?? textOf(data, "pool");
+      const pool = shown?.pool ?? trimmedOf(data, "pool", "Name");
       const warehouses = await membersOf(textOf(data, "warehouses"));
       const current = await poolNow(pool);
       if (current && !shown) {
@@ -86,8 +84,6 @@ export function removePool({ pool }) {
   openTask({
     title: `Remove pool ${nameText(pool)}`,
     fields: [],
-    reasons: ["EDIT"],
-    reason: "EDIT",
     async plan() {
       const current = await poolNow(pool);
       if (current === undefined) {

@@ -10,6 +10,7 @@ import {
   Slip,
   textOf,
   timeOf,
+  trimmedOf,
 } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { ledgerNow } from "../live.js";
@@ -159,7 +160,7 @@ export function editQuota(key, shown) {
     ],
     reasons: REASONS,
     reason: "CAMPAIGN",
-    plan: async (data) => planQuota(key, shown?.channel ?? textOf(data, "channel"), termsOf(data)),
+    plan: async (data) => planQuota(key, shown?.channel ?? trimmedOf(data, "channel", "Channel"), termsOf(data)),
   });
 }
 

@@ -13,8 +13,10 @@ import {
   selectField,
   Slip,
   textOf,
+  trimmedOf,
 } from "../forms/fields.js";
 import { forcing, Shortage } from "../forms/force.js";
+import { barcodeDoubt, skuDoubt } from "../forms/lookalikes.js";
 import { limitCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
@@ -156,7 +158,7 @@ export function setStock(key, shown) {
 
 /** Adds the name and barcode to the plan for a new stock level. @param {Plan} plan @param {string} sku @param {FormData} data @returns {Promise<Plan>} */
 async function withItem(plan, sku, data) {
-  const given = Object.entries({ name: textOf(data, "name"), barcode: textOf(data, "barcode") }).filter(
+  const given = Object.entries({ name: textOf(data, "name").trim(), barcode: textOf(data, "barcode").trim() }).filter(
     ([, text]) => text,
   );
   if (given.length === 0) {
@@ -198,7 +200,7 @@ export function addSku() {
     reasons: ["NEW"],
     reason: "NEW",
     async plan(data) {
-      const key = { sku: textOf(data, "sku"), warehouse: await warehouseOf(data, "warehouse") };
+      const key = { sku: trimmedOf(data, "sku", "SKU"), warehouse: await warehouseOf(data, "warehouse") };
       const onHand = quantityOf(data, "onHand", "On hand");
       const stock = await levelNow(key);
       const { about } = titleOf(key, "");
@@ -209,6 +211,7 @@ export function addSku() {
       }
       return {
         ...(await withItem(await planSet(key, stock, onHand), key.sku, data)),
+        doubts: [await skuDoubt(key.sku), await barcodeDoubt(key.sku, textOf(data, "barcode").trim())],
         words: `Add ${about}`,
         done(outcome) {
           location.hash = stockHref(key.sku, key.warehouse);

@@ -2,9 +2,10 @@
 import { href } from "../address.js";
 import { CallError, read, readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
-import { field, fieldRow, radioField, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
+import { field, fieldRow, radioField, selectField, Slip, textOf, timeOf, trimmedOf } from "../forms/fields.js";
 import { forcing, Shortage } from "../forms/force.js";
 import { gridPart, LineEditor, QuantityGrid } from "../forms/lines.js";
+import { skuDoubt } from "../forms/lookalikes.js";
 import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
@@ -62,13 +63,16 @@ async function markShifts(lines, condition, sign) {
 
 /* ---- expect ---- */
 
+/** Each new SKU takes several searches. */
+const MAX_QUESTIONED = 20;
+
 /** @param {LineEditor} editor @param {FormData} data @returns {Promise<Plan>} */
 async function planDelivery(editor, data) {
-  const transferId = textOf(data, "id");
+  const transferId = trimmedOf(data, "id", "Reference");
   const toWarehouse = await warehouseOf(data, "to");
   const { lines } = await editor.movement(toWarehouse);
   const levels = await levelsNow(lines);
-  const unknown = lines.filter((_, i) => levels[i] === undefined).map(({ sku }) => nameText(sku));
+  const unknown = lines.filter((_, i) => levels[i] === undefined).map(({ sku }) => sku);
   const request = {
     transferId,
     toWarehouse,
@@ -80,11 +84,12 @@ async function planDelivery(editor, data) {
   return {
     steps: [{ method: "ShipTransfer", request }],
     basis: String(reused),
+    doubts: await Promise.all(unknown.slice(0, MAX_QUESTIONED).map(skuDoubt)),
     words: `Expect ${counted(unitsOf(lines), "unit")}`,
     changes: lines.map((line, i) => shift(subject(line, "Incoming"), levels[i]?.incoming ?? 0, line.quantity)),
     cautions: [
       unknown.length > 0 &&
-        `Not yet stocked${inWarehouse(toWarehouse)}, and added by this delivery: ${unknown.join(", ")}.`,
+        `Not yet stocked${inWarehouse(toWarehouse)}, and added by this delivery: ${unknown.map(nameText).join(", ")}.`,
       reused,
     ],
     done: () => ["Delivery ", transferLink(transferId), " is expected."],
@@ -110,6 +115,7 @@ export function expectDelivery(key) {
     ],
     reasons: ["PURCHASE", "REORDER"],
     reason: "PURCHASE",
+    withoutRemark: true,
     plan: (data) => planDelivery(editor, data),
   });
 }
@@ -169,7 +175,7 @@ async function planMove(editor, data) {
       "An expected date lets units be promised to customers. Leave it empty for units that are not sellable.",
     );
   }
-  const transferId = textOf(data, "id") || suggestId("transfer");
+  const transferId = textOf(data, "id").trim() || suggestId("transfer");
   const reused = await reusedIdCaution(transferId);
   return {
     steps: [{ method: "ShipTransfer", request: { ...request, transferId, expectedAt: timeOf(data, "expected") } }],
@@ -388,7 +394,7 @@ export function cancelTransfer({ transferId, fromOutside }) {
         ["lost", "Lost in transit"],
       ]),
     ],
-    reasons: ["SHORT_SHIPPED", "CANCELLED", "LOST"],
+    reasons: fromOutside ? undefined : ["SHORT_SHIPPED", "CANCELLED", "LOST"], // a delivery changes no stock level
     async plan(data) {
       const transfer = await transferNow(transferId);
       const { lines, toWarehouse, condition } = transfer;

@@ -46,6 +46,9 @@ export function rememberImport(importId, title, changes, isFinal) {
   }
 }
 
+/** Call it if the ledger has refused the whole import. @param {string | undefined} importId */
+export const forgetImport = (importId) => store(rememberedImports().filter((each) => each.importId !== importId));
+
 /** The import's history rows. They follow each other closely, so the search ends at the first page without any. @param {Import} made */
 async function rowsOf({ importId, at }) {
   /** @type {HistoryRow[]} */

@@ -52,13 +52,13 @@ class Browser:
 
     def open(self, url, width=1280, height=800, dark=False, beside=None):
         # Motion is reduced so that colors are never measured in the middle of an animation.
-        context = (
-            beside.tab.context if beside else self.chromium.new_context(is_mobile=width < 600, reduced_motion="reduce")
-        )
+        options = {} if FIREFOX else {"is_mobile": width < 600, "reduced_motion": "reduce"}  # Firefox cannot emulate these
+        context = beside.tab.context if beside else self.chromium.new_context(**options)
         context.set_default_timeout(TIMEOUT_SECONDS * 1000)
         page = Page(context.new_page())
         page.resize(width, height)
-        page.set_colours("dark" if dark else "light")
+        if not FIREFOX:
+            page.set_colours("dark" if dark else "light")
         page.go(url)
         return page
 

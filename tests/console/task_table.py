@@ -5,13 +5,15 @@ import datetime
 import json
 import pathlib
 import re
+import sys
 from typing import Any
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+
+import harness
 import team_case
 from team_case import TeamCase
 from user import User
-
-import harness
 
 CONSOLE = pathlib.Path(__file__).resolve().parents[2] / "console"
 Command = tuple[str, dict[str, Any]]
@@ -90,9 +92,9 @@ TASKS = {
         "stock", ASKS, "#/import", "Count sheet", (OPENED,), file="sku,counted,counted_at\n{sku},7,{now}\n"
     ),
     "postCount": Task("stock", ASKS, COUNT, "Review and post", (OPENED, COUNTED)),
-    "cancelCount": Task("stock", ASKS, COUNT, "Cancel count", (OPENED,), REASON),
-    "approveAdjustment": Task("stock", STOPS, "#/approvals", "Approve", (WAITING,), REASON, within="main tbody"),
-    "approveMany": Task("stock", STOPS, "#/approvals", "selected", (WAITING,), REASON),
+    "cancelCount": Task("stock", ASKS, COUNT, "Cancel count", (OPENED,)),
+    "approveAdjustment": Task("stock", STOPS, "#/approvals", "Approve", (WAITING,), within="main tbody"),
+    "approveMany": Task("stock", STOPS, "#/approvals", "selected", (WAITING,)),
     "rejectAdjustment": Task("stock", STOPS, "#/approvals", "Reject", (WAITING,), REASON),
     "importFile": Task("stock", STOPS, "#/import", "Stock and items", file=SHEET),
     "undoImport": Task("stock", STOPS, "#/import", "Undo by id", (IMPORTED,), {"id": "{tag}"}),
@@ -147,8 +149,12 @@ class TaskCase(TeamCase):
     def is_offered(self, user: User, task: Task) -> bool:
         """Opens the task's page."""
         user.visit(self.filled(task.address), "")
-        user.page.settled("0")
-        return any(("Choose a file" if task.file else task.button) in text for text in user.buttons())
+        return any(("Choose a file" if task.file else task.button) in text for text in self.buttons(user))
+
+    def buttons(self, user: User) -> list[str]:
+        """Those that the page offers, without the heads of tables."""
+        offered = "[...document.querySelectorAll('main button:not(.sort)')].filter((each) => !each.closest('[hidden]'))"
+        return list(user.page.settled(f"{offered}.map((each) => each.textContent)"))
 
     def reach_preview(self, user: User, task: Task) -> None:
         """Starts on the task's page."""

@@ -394,12 +394,12 @@ class Changes(Console):
         page.run("document.querySelector('#notices a').click()")  # it may stand in two lines
         page.wait_text("large", "main tbody")
         page.click("main tbody button", "Approve")
-        self.fill(page, reason="CHECKED")  # the name is still Tom's
+        self.fill(page)  # the name is still Tom's
         page.press("Enter")
         page.wait("/100\\s+40/.test(document.querySelector('dialog .changes').innerText)")
         page.press("Enter")
         page.wait_text("another person must approve it", "dialog")
-        self.fill(page, reason="CHECKED", actor="Mia")
+        self.fill(page, actor="Mia")
         page.press("Enter")
         page.wait("!document.querySelector('dialog form:last-child').hidden")
         page.press("Enter")

@@ -208,7 +208,6 @@ class Desktop(AccessCase):
         self.user.tick("main .select-all input")
         self.picture("approvals")
         self.user.press("Approve 1 selected")
-        self.user.fill(reason="CHECKED")
         self.apply("Approve 1 change", "Approved 1 change")
         self.assertEqual(self.stock("TEA").on_hand, 320)
 

@@ -80,7 +80,6 @@ class Lists(Case):
         user.tick("main .select-all input")
         self.check_accessibility()
         user.press("Approve 3 selected")
-        user.fill(reason="CHECKED")
         self.preview("50 250 (+200)", "This skips 1 request of your own")
         self.apply("Approve 2 changes", "Approved 2 changes")
         self.assertEqual(level(self.pot) + level(self.mug) + level(jug), [20, 250, 201])

@@ -555,7 +555,6 @@ class Rules(LotCase):
         user.visit("#/approvals", "MILK")
         user.press("Approve", "main tbody")
         user.sees("End of a recall", "dialog")
-        user.fill(reason="CHECKED")
         self.previews("unblock-approval", "Blocked units that go on sale")
         self.apply("Approve", "Approved +30")
         self.assertEqual(self.stock().available, 30)
@@ -615,7 +614,6 @@ class Rules(LotCase):
         user.visit("#/approvals", "MILK")
         user.press("Approve", "main tbody")
         user.sees("Lot L2: 31", "dialog")
-        user.fill(reason="CHECKED")
         self.previews("approval", "Largest change of the total or of one lot")
         self.apply("Approve", "31 on hand now")
 

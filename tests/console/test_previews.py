@@ -1,9 +1,13 @@
 #!/usr/bin/python3
 """What a preview says is what happens."""
 
-from team_case import HAMBURG, MUNICH, TeamCase
+import pathlib
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 
 import harness
+from team_case import HAMBURG, MUNICH, TeamCase
 
 
 class Previews(TeamCase):
@@ -90,7 +94,6 @@ class Previews(TeamCase):
         ann.visit("#/approvals", "+300")
         ann.tick(".select-all input")
         ann.press("Approve 2 selected")
-        ann.fill(reason="CHECKED")
         self.preview(ann, "20 220", "220 520")
         self.apply(ann, "Approved 2 changes")
         self.assertEqual(self.on_hand(), 520)

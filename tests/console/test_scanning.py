@@ -426,7 +426,13 @@ class Failures(ScanCase):
         self.expect((self.pot, 3))
         self.user.scan(self.barcode, self.barcode)
         self.preview("20 22")
-        command("ReceiveTransfer", transferId=self.tag, lines=lines((self.pot, 2)))
+
+        def overtake(route: Any) -> None:
+            """Another receipt arrives after the preview was checked."""
+            command("ReceiveTransfer", transferId=self.tag, lines=lines((self.pot, 2)))
+            route.fallback()
+
+        self.page.tab.route("**/*.Ledger/ReceiveTransfer", overtake, times=1)
         self.user.press("Receive 2 units", "dialog")
         self.user.sees("Refused", "dialog .told")
         self.user.quantity(f"Arrived: {self.pot}", 2)

@@ -1,14 +1,17 @@
 #!/usr/bin/python3
 """Users who share a browser, and what each role is offered."""
 
+import pathlib
 import re
+import sys
 from typing import Any
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+
+import harness
 from task_table import TASKS, TaskCase
 from team_case import HAMBURG, MUNICH, Grant, TeamCase
 from user import User
-
-import harness
 
 REFUSAL = {"status": 400, "json": {"code": "failed_precondition", "message": "busy"}, "headers": {"holdfast-node": "1"}}
 # Buttons that change nothing.
@@ -118,10 +121,7 @@ class Roles(TaskCase):
                     self.reach_preview(user, task)
                     self.apply(user)
                 elif not roles:
-                    tasks = user.page.run(
-                        "[...document.querySelectorAll('main button:not(.sort)')].filter((each) => !each.closest('[hidden]')).map((each) => each.textContent)"
-                    )
-                    self.assertEqual([text for text in tasks if not VIEWING.fullmatch(text)], [])
+                    self.assertEqual([text for text in self.buttons(user) if not VIEWING.fullmatch(text)], [])
             self.doCleanups()
 
     def test_read(self) -> None:

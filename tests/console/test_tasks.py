@@ -187,7 +187,6 @@ class Desktop(Case):
         user.sees("partly received")
         user.sees("2", "main td[data-head='Of which damaged']:not(:empty)")
         user.press("Cancel the rest")
-        user.fill(reason="SHORT_SHIPPED")
         self.preview("Incoming in Hamburg 3 0")
         self.apply("Cancel 3 units", "is closed")
         self.assertEqual(level(self.pot, "onHand", "incoming"), [27, 0])
@@ -418,7 +417,6 @@ class Desktop(Case):
         self.assertEqual([line["sku"] for line in to_count], [self.mug])
 
         user.press("Cancel count")
-        user.fill(reason="POSTPONED")
         self.preview("Status open cancelled")
         self.apply("Cancel count", "was cancelled")
         self.assertEqual(call("GetCount", countId=self.tag)["count"]["state"], "CANCELLED")
@@ -480,7 +478,6 @@ class Desktop(Case):
         user.sees("Red teapot")
         self.check_accessibility()
         user.press("Approve", "main tbody")
-        user.fill(reason="CHECKED")
         self.preview("On hand 20 50")
         self.apply("Approve +30", "Approved +30")
         self.assertEqual(level(self.pot), [50])
@@ -744,7 +741,6 @@ class Rules(Case):
     def approve(self, text: str, *preview: str) -> None:
         self.user.visit("#/approvals", text)
         self.user.press("Approve", "main tbody")
-        self.user.fill(reason="CHECKED")
         self.preview(*preview)
 
     def test_a_refused_shipment_is_recorded_anyway(self) -> None:

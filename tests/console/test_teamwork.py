@@ -3,16 +3,19 @@
 
 import concurrent.futures
 import json
+import pathlib
 import re
+import sys
 import threading
 import time
 from typing import ClassVar
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+
+import harness
 from task_table import ADDS, ASKS, NO_STOCK, SAMPLE_DATA, TASKS, TaskCase, tasks_in_source
 from team_case import HAMBURG, MUNICH, OUT_OF_DATE, TeamCase
 from user import User
-
-import harness
 
 PARTS = ("onHand", "reserved", "confirmed", "damaged", "inspection", "incoming", "blocked")
 
