@@ -16,7 +16,8 @@ import tools
 
 PROGRAM = shutil.which(os.environ.get("HOLDFAST_CHROMIUM", "chromium"))
 FIREFOX = os.environ.get("HOLDFAST_FIREFOX")
-PACKAGES = ("playwright==1.66.1", "greenlet==3.5.6")
+# The newer release needs a BiDi command for media features that Debian's Firefox lacks.
+PACKAGES = ("playwright==1.58.0" if FIREFOX else "playwright==1.66.1", "greenlet==3.5.6")
 TIMEOUT_SECONDS = 60
 
 
@@ -52,7 +53,8 @@ class Browser:
 
     def open(self, url, width=1280, height=800, dark=False, beside=None):
         # Motion is reduced so that colors are never measured in the middle of an animation.
-        options = {} if FIREFOX else {"is_mobile": width < 600, "reduced_motion": "reduce"}  # Firefox cannot emulate these
+        # Firefox can emulate neither option.
+        options = {} if FIREFOX else {"is_mobile": width < 600, "reduced_motion": "reduce"}
         context = beside.tab.context if beside else self.chromium.new_context(**options)
         context.set_default_timeout(TIMEOUT_SECONDS * 1000)
         page = Page(context.new_page())
@@ -127,7 +129,10 @@ class Page:
 
     def write(self, text):
         """Inserts text at the focus."""
-        self.tab.keyboard.insert_text(text)
+        if FIREFOX:  # Playwright would press its keys as fast as a scanner
+            self.tab.evaluate("(text) => document.execCommand('insertText', false, text)", text)
+        else:
+            self.tab.keyboard.insert_text(text)
 
     def press(self, key):
         self.tab.keyboard.press(key)
