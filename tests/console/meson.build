@@ -43,6 +43,21 @@ if 'console' not in not_sanitized
       depends: [holdfastd, holdfast, integration_stubs],
       timeout: 900)
   endforeach
+  foreach name : ['teamwork', 'sessions', 'previews', 'unfinished_work']
+    test('console-' + name.replace('_', '-'), python,
+      args: files('test_' + name + '.py'),
+      suite: ['console', 'integration', 'full'],
+      env: integration_environment,
+      depends: [holdfastd, holdfast, integration_stubs],
+      timeout: 900)
+  endforeach
+  # Fails if a task is missing from the table that the tests of two users and of roles go through.
+  test('console-task-table', python,
+    args: [files('test_teamwork.py'), 'Table'],
+    suite: ['console', 'integration'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 60)
   test('console-long-lists', python,
     args: files('test_long_lists.py'),
     suite: ['console', 'integration', 'full'],
