@@ -355,8 +355,12 @@ static bool set_and_record(const struct command_syntax *syntax, const struct com
     /* Different texts can have the same value, such as 1m and 60s. A warehouse has none yet. */
     bool is_same_value = option->kind != OPTION_WAREHOUSE &&
                          memcmp(&before, option->target, option_size(option)) == 0;
-    if (given->text != NULL && strcmp(given->text, value) != 0 && !is_same_value) {
-        given->overrides = true;
+    /* Wrapper scripts set a default --actor, as they do with global options. */
+    bool may_override = strcmp(option->name, "actor") == 0;
+    if (given->text != NULL && strcmp(given->text, value) != 0 && !is_same_value && !may_override) {
+        return error_set(error,
+                         "--%s is given twice, as \"%.64s\" and \"%.64s\"; give it only once",
+                         option->name, given->text, value);
     }
     given->text = value;
     return true;

@@ -151,14 +151,14 @@ struct arguments {
     /* One entry for each of the subcommand's own options, in the order of their table. */
     struct given_value {
         const char *text; /* the last value, or NULL */
-        bool overrides;   /* true if an earlier, different value was discarded */
     } values[MAX_OPTIONS];
 };
 
 /* Parses the arguments that follow the subcommand's name, and moves the operands to the front of
  * argv. Options may appear anywhere before `--`. An argument that begins with '-' and a digit is an
- * operand (a negative number). If an option other than a list is repeated, the last value is used.
- * If --help or --version is present, nothing else is checked. */
+ * operand (a negative number). An option other than a list may be repeated only with the same
+ * value, unless it is global or --actor. If --help or --version is present, nothing else is
+ * checked. */
 bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
                      struct arguments *out, struct error *error);
 

@@ -82,11 +82,6 @@ void warn_about_options(const struct cli *cli)
         const struct given_value *given = &cli->arguments.values[i];
         char name[64];
         snprintf(name, sizeof name, "--%s", option->name);
-        /* Wrapper scripts set a default --actor, as they do with global options. */
-        if (given->overrides && strcmp(option->name, "actor") != 0) {
-            cli_note(cli, "warning: %s is repeated with different values; only \"%s\" is used",
-                     name, given->text);
-        }
         if (option->may_be_months && given->text != NULL) {
             warn_about_minutes(cli, name, given->text);
         }

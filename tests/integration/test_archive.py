@@ -43,7 +43,8 @@ class ArchiveCase(harness.TestCase):
         self.destination = WORK.new("destination") / "archive"
 
     def archiver(self, cluster: Cluster, *options: object, **more: Any) -> Archiver:
-        archiver = Archiver(more.pop("endpoints", cluster.endpoints), self.destination, *FAST, *options, **more)
+        interval = () if "--interval" in options else FAST
+        archiver = Archiver(more.pop("endpoints", cluster.endpoints), self.destination, *interval, *options, **more)
         self.addCleanup(archiver.stop)
         archiver.start()
         return archiver

@@ -33,7 +33,8 @@ class SafetyCase(RecoveryCase):
         self.archive = WORK.new("archive")
 
     def archiver(self, cluster: Cluster, *options: object, env: dict[str, str] | None = None) -> Archiver:
-        archiver = Archiver(cluster.endpoints, self.archive, "--interval", "20ms", *options, env=env)
+        interval = () if "--interval" in options else ("--interval", "20ms")
+        archiver = Archiver(cluster.endpoints, self.archive, *interval, *options, env=env)
         self.addCleanup(archiver.stop)
         archiver.start()
         return archiver

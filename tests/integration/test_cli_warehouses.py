@@ -37,8 +37,8 @@ class Warehouses(ClusterCase):
         levels = self.json_lines("stock", "list", "--sku-prefix", "named")
         self.assertEqual([(each["warehouse"], each["on_hand"]) for each in levels], [(1, 3), (31, 13), (32, 6)])
         self.cluster.wait_equal_digests()  # any node may answer a stale read
-        last_counts = self.json_line("stock", "get", "named", "--warehouse", "Köln", "--warehouse", "31", "--stale")
-        self.assertEqual(last_counts["stock"]["warehouse"], 31)
+        by_number = self.json_line("stock", "get", "named", "--warehouse", "31", "--stale")
+        self.assertEqual(by_number["stock"]["warehouse"], 31)
         self.holdfast("warehouse", "put", "Köln", "--kind", "STORE")
         self.assertEqual([self.json_line("warehouse", "list", "Köln")[key] for key in ("warehouse", "kind")], [32, "STORE"])
         self.assertIn("stock@32:TEA", self.holdfast("user", "set", "named", "stock@Köln:TEA").stdout)

@@ -3,7 +3,7 @@
 import re
 
 WARNING = re.compile(
-    r"^.*(?:is repeated with different values|has no effect(?: without lines|, because)|or outside your scope"
+    r"^.*(?:has no effect(?: without lines|, because)|or outside your scope"
     r"|is not registered(?:, but|; check)|means minutes|not as a workbook).*$",
     re.MULTILINE,
 )

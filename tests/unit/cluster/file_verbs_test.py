@@ -357,7 +357,8 @@ class ShopTables(unittest.TestCase):
     def run_import(self, text, *args, status=0, **env):
         """Figures that are not 0, the stocks there are by then, and the words."""
         pathlib.Path(self.path("table")).write_text(text, encoding="utf-8", newline="")
-        result = holdfast("import", self.path("table"), "-o", "json", "--zone", "UTC", *args, STAND_IN_STATE=self.path("state"), **env)
+        zone = () if "--zone" in args else ("--zone", "UTC")
+        result = holdfast("import", self.path("table"), "-o", "json", *zone, *args, STAND_IN_STATE=self.path("state"), **env)
         self.assertEqual(result.returncode, status, result.stderr)
         told = {name: value for line in lines_of(result) for name, value in line.items() if value and name not in ("seconds", "import_id")}
         state = pathlib.Path(self.path("state"))

@@ -112,13 +112,15 @@ static void check_repetition(const struct subject *subject)
     const char *second = sample(subject->option, 1);
     struct outcome same = parse(subject, WORDS(name, second, name, second));
     struct outcome both = parse(subject, WORDS(name, first, name, second));
-    EXPECT(subject, same.is_valid && both.is_valid && !same.has_warning);
+    EXPECT(subject, same.is_valid && !same.has_warning);
     if (is_one_of(name, WORDS("--map", "--ignore", "--location", "--skip-rows"))) {
-        EXPECT(subject, !both.has_warning && strcmp(both.text, "a=1,b=2") == 0);
+        EXPECT(subject, both.is_valid && strcmp(both.text, "a=1,b=2") == 0);
     } else if (subject->option->kind == OPTION_LIST) {
-        EXPECT(subject, !both.has_warning && both.number == 2);
+        EXPECT(subject, both.is_valid && both.number == 2);
+    } else if (!subject->is_global && strcmp(name, "--actor") != 0) {
+        EXPECT(subject, !both.is_valid && strstr(both.error.text, "is given twice") != NULL);
     } else {
-        EXPECT(subject, both.has_warning == !(subject->is_global || strcmp(name, "--actor") == 0));
+        EXPECT(subject, both.is_valid && !both.has_warning);
         EXPECT(subject,
                both.text != NULL ? strcmp(both.text, second) == 0 : both.number == same.number);
     }
