@@ -247,6 +247,19 @@ static bool is_status_withheld(const struct nodes *nodes)
     return false;
 }
 
+/* Returns how many nodes have no status because they are empty, and lists them in `text`. */
+static size_t find_empty_nodes(const struct cli *cli, struct nodes *nodes, struct buffer *text)
+{
+    size_t count = 0;
+    nodes_mark_waiting_to_join(nodes, cli->client, PROBE_TIMEOUT_MS);
+    for (size_t i = 0; i < nodes->count; i++) {
+        if (nodes->items[i].is_waiting) {
+            buffer_printf(text, "%s%s", count++ > 0 ? ", " : "", nodes->items[i].endpoint);
+        }
+    }
+    return count;
+}
+
 /* Returns true, and sets `reason`, if no node is reachable. */
 static bool no_node_is_reachable(const struct cli *cli, const struct endpoints *endpoints,
                                  struct error *reason)
@@ -256,7 +269,10 @@ static bool no_node_is_reachable(const struct cli *cli, const struct endpoints *
         return true;
     }
     nodes_ask(&nodes, cli->client, endpoints, PROBE_TIMEOUT_MS);
-    bool found = nodes_most_current(&nodes) != NULL || is_status_withheld(&nodes);
+    struct buffer empty = {0};
+    bool found = nodes_most_current(&nodes) != NULL || is_status_withheld(&nodes) ||
+                 find_empty_nodes(cli, &nodes, &empty) > 0;
+    buffer_free(&empty);
     if (!found) {
         const char *cause;
         int len = cli_error_cause(nodes.items[0].status->message, &cause);
@@ -390,6 +406,12 @@ static void diagnose_unreachable(struct cli *cli, const struct endpoints *endpoi
             (int)text.len, (const char *)text.data, stale_read_hint(cli));
     } else if (is_status_withheld(&nodes)) {
         cli_fail(cli, EXIT_CODE_UNREACHED, "%s", message);
+    } else if (find_empty_nodes(cli, &nodes, &text) > 0) {
+        cli_fail(cli, EXIT_CODE_UNREACHED,
+                 "the nodes that answered are empty, and are waiting to join a cluster: %.*s; "
+                 "nothing was changed. If they had data, check their data directories, and start "
+                 "the other nodes; see: holdfast cluster status",
+                 (int)text.len, (const char *)text.data);
     } else {
         const char *cause;
         int len = cli_error_cause(nodes.items[0].status->message, &cause);

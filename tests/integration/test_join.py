@@ -276,6 +276,15 @@ class Replace(JoinCase):
         self.assertNotIn(0, [event["applied"] for event in node.log_events("serving")], "it served an empty ledger")
         cluster.check_sound()
 
+    def test_a_read_says_that_the_nodes_that_answered_are_empty(self):
+        cluster = self.empty_cluster()
+        start(*cluster.nodes[1:])
+        run = holdfast("stock", "get", "sku", "--timeout", "3s", endpoints=cluster.endpoints)
+        self.assertEqual(run.returncode, 3, run.stderr)
+        empty = ", ".join(node.client_address for node in cluster.nodes[1:])
+        self.assertIn(f"the nodes that answered are empty, and are waiting to join a cluster: {empty};", run.stderr)
+        self.assertNotIn("cannot reach", run.stderr)
+
     def test_a_disk_that_failed_to_mount_evicts_nobody(self):
         cluster = self.initialized_cluster()
         node = cluster.nodes[2]
