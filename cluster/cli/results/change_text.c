@@ -360,6 +360,9 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
             warehouse_append_hint(line, command->sku);
         }
     }
+    if (message->revived) {
+        buffer_printf(line, ", the stock level was retired and is on sale again");
+    }
     append_order_state(line, command, result);
     if (result->verdict == HF_OK && !result->replayed) {
         append_effect(line, request, result);
