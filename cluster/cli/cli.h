@@ -37,9 +37,9 @@ struct reading {
 
 /* `holdfast batch` runs one subcommand for each line of its input. Such a subcommand does not send
  * its request, but passes it to the collector's `take`. The request's arrays are valid only during
- * that call. Its strings point into the line's argv. */
+ * that call. Its strings point into the line's argv. `objection` is that of checks/review.h. */
 struct collector {
-    void (*take)(void *user, const hf_request *request);
+    void (*take)(void *user, const hf_request *request, const char *objection);
     void *user;
     const char *where;         /* identifies the input line; printed before each message about it */
     struct cli *cli;           /* the batch subcommand, which owns the connection */

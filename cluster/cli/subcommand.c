@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "change.h"
+#include "cli/checks/review.h"
 #include "cli/checks/unknown_names.h"
 #include "cli/checks/unused_warehouse.h"
 #include "command_time.h"
@@ -159,6 +160,7 @@ static void invocation_init(struct invocation *invocation, const struct subcomma
     append_common_options(invocation->common, cli);
     append_options(invocation->options, subcommand->options);
     append_options(invocation->options, lot_options_of(subcommand->sends));
+    append_options(invocation->options, review_options_of(subcommand->sends));
     if (command_has_occurred_at(subcommand->sends)) {
         append_options(invocation->options,
                        OPTIONS(TEXT_OPTION("occurred-at", &invocation->occurred_at, "TIME",

@@ -34,36 +34,6 @@ static struct name name_of(const char *id)
     return name;
 }
 
-static bool is_same_level(const hf_v1_history_row *row, const hf_v1_stock *stock)
-{
-    return row->warehouse == stock->warehouse && strcmp(row->sku, stock->sku) == 0;
-}
-
-/* Reads the stock levels, and calls `warn` for each one that exists. `warn` returns true if it
- * printed a warning. Stops after LEVELS_SHOWN warnings. */
-static void warn_about_levels(struct cli *cli, const hf_stock_key *keys, size_t count,
-                              bool (*warn)(struct cli *, const hf_v1_stock *, const void *),
-                              const void *user)
-{
-    hf_stock_list *list;
-    size_t shown = 0;
-    if (count == 0) {
-        return;
-    }
-    hf_verdict verdict = CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &list));
-    for (size_t i = 0; verdict >= 0 && i < list->count; i++) {
-        if (list->items[i].verdict != HF_OK || !warn(cli, hf_stock_message_at(list, i), user)) {
-            continue;
-        }
-        shown++;
-        if (shown == LEVELS_SHOWN && i + 1 < list->count) {
-            cli_note(cli, "warning: this may apply to more of the command's stock levels");
-            break;
-        }
-    }
-    hf_free(list);
-}
-
 /* ---- options ---- */
 
 void warn_about_minutes(const struct cli *cli, const char *name, const char *duration)
@@ -86,79 +56,6 @@ void warn_about_options(const struct cli *cli)
             warn_about_minutes(cli, name, given->text);
         }
     }
-}
-
-/* ---- order cancel ---- */
-
-/* Warns if the stock level was set or counted after the order's sale. The quantity that was set or
- * counted may already include the units that the cancellation has put back. `user` is the order's
- * history, newest row first. */
-static bool warn_if_observed_since_sale(struct cli *cli, const hf_v1_stock *stock, const void *user)
-{
-    const hf_v1_list_history_response *history = user;
-    for (size_t i = 0; i < history->count; i++) {
-        const hf_v1_history_row *row = history->items[i];
-        int64_t sold_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
-        if (row->op != HF_OP_DEDUCT || !is_same_level(row, stock) ||
-            stock->observed_at_ms <= sold_ms) {
-            continue;
-        }
-        char sold[READABLE_BYTES];
-        cli_note(cli,
-                 "warning: %s in warehouse %" PRIu32 " was set or counted after the sale. If the "
-                 "units never left the shelf, those that were restocked are now counted twice; "
-                 "count them again. To "
-                 "cancel a mistaken sale without this effect, give the time of the sale, as in "
-                 "--occurred-at \"%s\"",
-                 name_of(stock->sku).text, stock->warehouse, readable_time(sold_ms, sold));
-        return true;
-    }
-    return false;
-}
-
-static bool has_level(const hf_stock_key *keys, size_t count, const hf_v1_history_row *row)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (keys[i].warehouse == row->warehouse && strcmp(keys[i].sku, row->sku) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void warn_about_cancel(struct cli *cli, const hf_request *request, const hf_result *result)
-{
-    const hf_v1_list_history_request filter = {.size = sizeof filter,
-                                               .order_id = request->command.order_id,
-                                               .page_size = LIMIT_PAGE_ROWS,
-                                               .newest_first = true};
-    hf_v1_list_history_response *history;
-    hf_verdict verdict = CLI_CALL(cli, hf_v1_list_history(cli->client, &filter, NULL, &history));
-    hf_stock_key restocked[LIMIT_PAGE_ROWS];
-    size_t count = 0;
-    bool has_released = false;
-    for (size_t i = 0; verdict == HF_OK && i < history->count && i < LIMIT_PAGE_ROWS; i++) {
-        const hf_v1_history_row *row = history->items[i];
-        if (row->log_index != result->log_index) {
-            continue; /* not written by this cancellation */
-        }
-        has_released = has_released || row->op == HF_OP_RELEASE;
-        if (row->op == HF_OP_RETURN && !has_level(restocked, count, row)) {
-            restocked[count++] = (hf_stock_key){row->sku, row->warehouse};
-        }
-    }
-    /* The cancellation both returned sold units and released held ones. */
-    if (count > 0 && has_released) {
-        cli_note(cli,
-                 "warning: order %s was partly shipped, and the shipped units were returned to "
-                 "stock too. If they have not come back, remove them with holdfast stock adjust. "
-                 "To cancel only the rest of an order, use holdfast order release",
-                 name_of(request->command.order_id).text);
-    }
-    if (request->occurred_at_ms == 0) {
-        warn_about_levels(cli, restocked, count, warn_if_observed_since_sale, history);
-    }
-    hf_free(history);
 }
 
 /* ---- order reserve, order sell ---- */
@@ -277,42 +174,10 @@ static void warn_about_backorders(struct cli *cli, const hf_v1_stock *stock)
     }
 }
 
-/* ---- transfer ship, transfer receive ---- */
-
-void warn_about_reused_transfer_id(struct cli *cli, const hf_v1_transfer_on_its_way *earlier,
-                                   const char *consequence)
-{
-    char time[READABLE_BYTES];
-    if (earlier->total == NULL || earlier->total->received == 0) {
-        return;
-    }
-    stdout_flush();
-    cli_note(cli,
-             "warning: an earlier transfer with the id %s was closed at %s (units received: "
-             "%" PRId64 "). %s",
-             name_of(earlier->transfer_id).text, readable_time(earlier->closed_at_ms, time),
-             earlier->total->received, consequence);
-}
-
-static void warn_about_shipment(struct cli *cli, const char *transfer_id)
-{
-    const hf_v1_get_transfer_request get = {
-        .size = sizeof get, .transfer_id = transfer_id, .closed = true};
-    hf_v1_get_transfer_response *reply;
-    if (CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &reply)) == HF_OK) {
-        warn_about_reused_transfer_id(
-            cli, reply->transfer,
-            "This is a new transfer, and receiving it adds its units again. If it is a duplicate, "
-            "use holdfast transfer cancel");
-    }
-    hf_free(reply);
-}
-
 /* ---- --force ---- */
 
-static bool warn_if_short(struct cli *cli, const hf_v1_stock *stock, const void *user)
+static bool warn_if_short(struct cli *cli, const hf_v1_stock *stock)
 {
-    (void)user;
     if (stock->shortfall > 0) {
         cli_note(cli,
                  "warning: %s in warehouse %" PRIu32 " has a shortfall of %" PRId64
@@ -330,13 +195,35 @@ static bool warn_if_short(struct cli *cli, const hf_v1_stock *stock, const void 
     return stock->shortfall > 0 || stock->overcommitted > 0;
 }
 
+/* Stops after LEVELS_SHOWN warnings. */
+static void warn_about_short_levels(struct cli *cli, const hf_stock_key *keys, size_t count)
+{
+    hf_stock_list *list;
+    size_t shown = 0;
+    if (count == 0) {
+        return;
+    }
+    hf_verdict verdict = CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &list));
+    for (size_t i = 0; verdict >= 0 && i < list->count; i++) {
+        if (list->items[i].verdict != HF_OK || !warn_if_short(cli, hf_stock_message_at(list, i))) {
+            continue;
+        }
+        shown++;
+        if (shown == LEVELS_SHOWN && i + 1 < list->count) {
+            cli_note(cli, "warning: this may apply to more of the command's stock levels");
+            break;
+        }
+    }
+    hf_free(list);
+}
+
 static void warn_about_forced_transfer(struct cli *cli, const hf_command *command)
 {
     hf_stock_key *keys = memory_alloc(command->line_count * sizeof *keys);
     for (size_t i = 0; i < command->line_count; i++) {
         keys[i] = (hf_stock_key){command->lines[i].sku, command->lines[i].warehouse};
     }
-    warn_about_levels(cli, keys, command->line_count, warn_if_short, NULL);
+    warn_about_short_levels(cli, keys, command->line_count);
     free(keys);
 }
 
@@ -350,7 +237,7 @@ static void warn_about_forced_order(struct cli *cli, const char *order_id)
         for (size_t i = 0; i < order->line_count; i++) {
             keys[i] = (hf_stock_key){order->lines[i].sku, order->lines[i].warehouse};
         }
-        warn_about_levels(cli, keys, order->line_count, warn_if_short, NULL);
+        warn_about_short_levels(cli, keys, order->line_count);
         free(keys);
     }
     hf_free(order);
@@ -398,9 +285,6 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
     if (result->verdict != HF_OK) {
         return;
     }
-    if (command->kind == HF_CANCEL && result->existed) {
-        warn_about_cancel(cli, request, result);
-    }
     if (command->kind == HF_SET_STOCK && message->stock != NULL) {
         warn_about_backorders(cli, message->stock);
     }
@@ -408,9 +292,6 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
         request->starts_at_ms > message->stock->updated_at_ms) {
         cli_note(cli, "the quota protects nothing until it starts, so any order can take its units "
                       "before then. To keep them for the channel, omit --from");
-    }
-    if (command->kind == HF_SHIP_TRANSFER) {
-        warn_about_shipment(cli, request->transfer_id);
     }
     warn_about_lots(cli, request, message);
     if (request->force) {

@@ -2,6 +2,8 @@
  * warnings.h - explains results that are correct, but often not what the user meant. Each warning
  * says what happened, and names the command that was probably intended.
  *
+ * A mistake that would put units on sale is not a matter for a warning: checks/review.h stops it.
+ *
  * Warnings go to stderr, and never change the exit code. Some need an extra read after the command.
  * Most of those are left out if that read fails. Of the warnings about results, JSON output and
  * replays get only those about unverified stock levels, without which an OK would hide that units
@@ -12,7 +14,7 @@
 
 #include "cli.h"
 
-/* Warns about option values that were discarded, or that may have been misread. */
+/* Warns about option values that may have been misread. */
 void warn_about_options(const struct cli *cli);
 /* Warns if a duration has the form 6m. `name` is that of the option or setting. */
 void warn_about_minutes(const struct cli *cli, const char *name, const char *duration);
@@ -22,11 +24,5 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
 
 /* Prints how many units of each SKU can be had, because a failed line shows only one warehouse. */
 void warn_about_shortages(struct cli *cli, const hf_v1_check_stock_response *check);
-
-/* Warns that a transfer id is being reused. `earlier` is the closed transfer with the same id.
- * Prints nothing if no units of `earlier` were received. `consequence` is appended to the
- * warning. */
-void warn_about_reused_transfer_id(struct cli *cli, const hf_v1_transfer_on_its_way *earlier,
-                                   const char *consequence);
 
 #endif

@@ -76,14 +76,11 @@ class Conditions(ClusterCase):
         self.assertEqual((self.level("lamp", 2), self.level("lamp")), ([1, 1, 0, 0, 0], [1, 0, 0, 1, 1]))
         self.assertEqual({row["available_after"] for row in self.history("lamp", 2)[1:]}, {0})
 
-    def test_the_reason_lost_only_warns(self) -> None:
+    def test_a_cancelled_transfer_restocks_its_source(self) -> None:
         self.run_line("stock set wok 4")
-        for reason, warns in (("LOST", True), ("lost", True), ("MISTAKE", False)):
-            self.run_line(f"transfer ship van-{reason} wok=4 --to 2")
-            run = self.holdfast("transfer", "cancel", f"van-{reason}", "--reason", reason)
-            self.assertIn("back in their source warehouse", run.stdout)
-            self.assertEqual("without --lost" in run.stderr, warns, run.stderr)
-            self.assertEqual(self.level("wok")[0], 4)
+        self.run_line("transfer ship van wok=4 --to 2")
+        self.assertIn("back in their source warehouse", self.run_line("transfer cancel van --reason MISTAKE"))
+        self.assertEqual(self.level("wok")[0], 4)
 
     def test_a_partial_return_says_that_units_came_back(self) -> None:
         self.run_line("stock set bowl 2")

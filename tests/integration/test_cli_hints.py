@@ -69,8 +69,11 @@ class Pasting(ImportCase):
     def test_a_lot_that_resembles_a_recalled_one(self):
         for name in NAMES:
             self.do("stock set --lot L$1", name, 5)
+            self.do("stock adjust --reason RECEIVE --lot L$-1", name, 2)
+            self.do("order sell --lot L$-1", name, f"{name}=2")
             self.do("lot block", name, "L$1")
-            self.paste(self.do("stock adjust --reason RECEIVE --lot L$-1", name, 1), "lot block", name, "L$-1")
+            self.paste(self.do("order return", name, f"{name}=1", status=USAGE), "lot block", name, "L$-1")
+            self.paste(self.do("order return --lot L$-1=1", name, status=USAGE), "order return", name)
             self.assertEqual(self.levels("blocked")[name], 6)
 
     def test_the_end_of_a_quarantine(self):

@@ -15,7 +15,7 @@ from secured_node import SecuredNode
 sys.path.append(str(harness.SOURCES / "tests" / "manual"))
 from mistakes import warnings_in
 
-DENIED = 3
+DENIED = UNREACHED = 3
 STORE = "sku,on_hand\nA,7\n"
 
 
@@ -219,11 +219,11 @@ class Files(MistakeCase):
 
 
 class Options(MistakeCase):
-    def test_the_last_value_wins(self):
+    def test_a_repeated_option(self):
         repeated = "stock set A 5 --warehouse 1 --warehouse 2"
-        self.warned(repeated, 'only "2" is used')
-        self.warned(self.batch_of(repeated, "stock set B 1 --warehouse 2"), ":1: warning: --warehouse")
-        self.assertEqual(self.levels(), {"A": 100, "A@2": 5, "B@2": 1})
+        self.refused(repeated, '--warehouse is given twice, as "1" and "2"')
+        self.refused(self.batch_of("stock set B 1 --warehouse 2", repeated), ":2: --warehouse is given twice")
+        self.quiet("stock set A 5 --warehouse 2 --warehouse 2")
         self.quiet("--timeout 1m order reserve o A=1 --ttl 1m --ttl 60s --actor a --actor b --timeout 2m")
 
     def test_an_empty_variable(self):
@@ -351,12 +351,13 @@ class Names(MistakeCase):
 
 
 class FailedLookups(MistakeCase):
-    def test_the_command_is_sent_and_keeps_its_exit_status(self):
+    def test_only_a_lookup_that_guards_the_stock_stops_the_command(self):
         self.batch("order reserve o A=1 B=1@2", "transfer ship t A=5 --to 1 --from-outside")
         self.environment = {"STAND_IN_NO_LOOKUPS": "1"}
         with mock.patch.object(harness, "HOLDFAST", harness.BUILD / "tests/unit/cluster/holdfast_faults"):
             self.warned("order deduct o --warehouse 2", "the whole order")
-            self.warned(self.batch_of("transfer receive t --warehouse 2"), "the whole transfer")
+            self.assertIn("not executed", self.do("transfer receive t", UNREACHED).stderr)
+            self.warned(self.batch_of("transfer receive t --warehouse 2 --yes"), "the whole transfer")
             self.quiet("stock list --warehouse 99")
             self.quiet("stock set A 1 --warehouse 22")
         self.assertEqual(self.levels(), {"A": 104, "A@22": 1, "B@2": 99})

@@ -318,28 +318,133 @@ class Recording(CommandCase):
         self.assertIn("the undo is complete (stock levels restored: 1,005, skipped: 0)", output.splitlines()[-1])
         self.assertFalse([stock for stock in self.objects("stock list --sku-prefix A-") if stock["on_hand"]])
 
-    # ---- warnings ----
+    # ---- checks before a command is sent ----
+
+    def stopped(self, line: str, message: str) -> str:
+        """Checks that the command changes nothing, in a script and in a batch too. Returns the error."""
+        before = self.objects("stock list --sku-prefix A")
+        self.assertRegex(self.cli("batch - --request-id #batch", USAGE, stdin=line).stderr, f"input:1: .*{message}")
+        for options in ("-o json", "--request-id #stopped"):
+            run = self.cli(f"{line} {options}", USAGE)
+            self.assertRegex(run.stderr, message)
+        self.assertEqual((run.stdout, self.objects("stock list --sku-prefix A")), ("", before))
+        return run.stderr
+
+    def follow(self, error: str) -> None:
+        """Runs the suggested command, with the request id of the command that was stopped."""
+        self.cli(error.split("run: holdfast ")[1] + " --request-id #stopped")
+
+    def assert_replays(self, line: str, stdin: str = "") -> None:
+        results = self.cli(f"{line} -o json", stdin=stdin).stdout.splitlines()
+        self.assertEqual({json.loads(result)["replayed"] for result in results}, {True})
 
     def test_cancelling_a_partly_shipped_order(self) -> None:
         self.given("stock set A 9", "order reserve #o A=5", "order deduct #o A=2")
-        self.assertRegex(self.cli("order cancel #o").stderr, "partly shipped.*holdfast order release")
-        self.assert_stock(on_hand=9)
+        self.follow(self.stopped("order cancel #o", "partly shipped"))
+        self.assert_stock(on_hand=7, reserved=0)
+        self.given("order reserve #back A=5", "order deduct #back A=2", "order cancel #back --yes")
         self.given("order sell #sold A=1", "order reserve #held A=1")
-        self.assertEqual([self.cli(f"order cancel {order}").stderr for order in ("#sold", "#held", "#o")], [""] * 3)
+        self.assertEqual([self.cli(f"order cancel {order}").stderr for order in ("#sold", "#held", "#back")], [""] * 3)
+        self.assert_stock(on_hand=7, reserved=0)
 
     def test_cancelling_a_sale_after_a_recount(self) -> None:
         self.given("stock set A 9 --as-of 3h", "order sell #1 A=2 --occurred-at 2h")
         self.given("order sell #2 A=1 --occurred-at 2h", "stock set A 9")
-        warning = self.cli("order cancel #1").stderr
-        self.assertIn("counted twice", warning)
-        self.assert_stock(on_hand=11)
-        self.assertEqual(self.cli("order cancel #2 " + re.findall(r'--occurred-at ".*"', warning)[0]).stderr, "")
-        self.assert_stock(on_hand=11)
+        error = self.stopped("order cancel #1", "counted twice")
+        self.assertEqual(self.cli("order cancel #1 " + re.findall(r'--occurred-at ".*"', error)[0]).stderr, "")
+        self.assert_stock(on_hand=9)
+        self.given("order cancel #2 --yes", "order cancel #2")
+        self.assert_stock(on_hand=10)
 
-    def test_cancelling_warns_once_for_a_stock_level(self) -> None:
-        self.given("stock set A 9", "order sell #1 A=500 --force --occurred-at 1h")
-        self.require_approvals()  # the return then has two rows: one written off, one restocked
-        self.assertEqual(self.cli("order cancel #1").stderr.count("counted twice"), 1)
+    def test_a_delivery_is_entered_twice(self) -> None:
+        ship, receive = "transfer ship #po A=5 --to 1 --from-outside", "transfer receive #po"
+        first = (f"{ship} --request-id #ship", f"{receive} --request-id #receive")
+        self.assertEqual([self.cli(line).stderr for line in first], ["", ""])
+        self.stopped(ship, "an earlier transfer .*units received: 5.* --yes")
+        self.assert_replays(first[0])
+        self.cli(receive, REFUSED)
+        self.given(f"{ship} --yes --request-id #stopped")
+        self.assert_replays(first[1])
+        self.assertIn("an earlier transfer", self.cli(receive, USAGE).stderr)
+        self.assert_stock(on_hand=5, incoming=5)
+        self.given(f"{receive} A=2 --yes", receive)
+        self.assert_stock(on_hand=10)
+
+    def test_the_id_of_a_cancelled_delivery_is_free(self) -> None:
+        ship = "transfer ship #po A=5 --to 1 --from-outside"
+        self.given(ship, "transfer cancel #po --reason LOST", ship, "transfer receive #po")
+        self.assert_stock(on_hand=5)
+
+    def test_a_batch_with_a_delivery_can_be_retried(self) -> None:
+        lines = "transfer ship #po A=5 --to 1 --from-outside\ntransfer receive #po --lot L1=2 --lot L2=3\n"
+        self.cli("batch - --request-id #first", stdin=lines)
+        self.assert_replays("batch - --request-id #first", lines)
+        self.assertIn("an earlier transfer", self.cli("batch - --request-id #second", USAGE, stdin=lines).stderr)
+        self.cli("batch - --request-id #second", stdin=lines.replace("\n", " --yes\n"))
+        self.assert_stock(on_hand=10)
+
+    def test_the_reason_lost_names_the_write_off(self) -> None:
+        self.given("stock set A 9", "transfer ship #t A=4 --to 2")
+        self.follow(self.stopped("transfer cancel #t --reason lost", "writes nothing off"))
+        self.assert_stock(on_hand=5)
+
+    def test_lots_cover_a_part_of_a_return(self) -> None:
+        self.given("stock set A 9 --lot L1", "order sell #o A=5")
+        self.follow(self.stopped("order return #o --all --lot L1=1 --as damaged --yes", "cover 1 of the 5 units"))
+        self.assert_stock(on_hand=5, damaged=1)
+        self.assertIn("cover 1 of the 4 units", self.cli("order return #o --lot L1=1", USAGE).stderr)
+        self.given("order return #o --all --lot L1=4 --request-id #rest")
+        self.assert_replays("order return #o --all --lot L1=4 --request-id #rest")
+        self.assert_stock(on_hand=9)
+
+    def test_lots_cover_a_part_of_a_shipment(self) -> None:
+        self.given("stock set A 9 --lot L1", "stock set A 9 --lot L1 --warehouse 2", "stock set A-other 9")
+        self.given("order reserve #o A=2 A=3@2 A-other=1")
+        self.follow(self.stopped("order deduct #o --lot A:L1=2@1", "cover 2 of the 5 units"))
+        self.assert_stock(on_hand=7)
+        self.given("order deduct #o --lot A:L1=3", "order deduct #o --lot A:L1=3 --force")
+        self.given("order reserve #late A=4", "order release #late")
+        self.assertIn("cover 1 of the 4", self.cli("order deduct #late --reacquire --lot L1=1", USAGE).stderr)
+        self.given("order deduct #late --reacquire --lot L1=1 --lot L1")
+        self.assert_stock(on_hand=3)
+
+    def test_lots_cover_a_part_of_a_receipt(self) -> None:
+        ship = "transfer ship #po A=5 --to 1 --from-outside"
+        receive = "transfer receive #po --lot L1=2 --expires 2099-01-01"
+        self.assertIn("cover 2 of the 5", self.cli("batch -", USAGE, stdin=f"{ship}\n{receive}").stderr)
+        self.given(ship)
+        self.assertIn("List the lines", self.cli("batch -", USAGE, stdin=f"{receive} A=2\n{receive}").stderr)
+        self.follow(self.stopped(receive, "cover 2 of the 5 units"))
+        self.assert_stock(on_hand=2, incoming=3)
+
+    def test_a_lot_resembles_a_recalled_one(self) -> None:
+        self.given("stock set A 3 --lot AB-123", "transfer ship #po A=5 --to 1 --from-outside", "count open #c A")
+        early = "stock adjust A +4 --reason RECEIVE --lot AB123 --request-id #early"
+        self.given(early, "transfer ship #t A=1 --to 2 --lot AB123", "order sell #o A=1 --lot AB123")
+        self.given("lot block A AB-123")
+        self.assert_replays(early)
+        for line in (
+            "stock adjust A +1 --reason RECEIVE --lot AB123",
+            "transfer receive #po --lot AB.123",
+            "transfer receive #t",
+            "order return #o A=1",
+            "stock set A 6 --lot AB-123=3 --lot AB123=3",
+            "count submit #c A=6 --lot AB-123=3 --lot AB123=3",
+        ):
+            self.stopped(line, "resembles the recalled lot AB-123")
+        self.given("stock set A 5 --lot AB-123=3 --lot AB123=2", "count submit #c A=5 --lot AB-123=3 --lot AB123=2")
+        self.given("order return #o A=1 --as inspection", "stock adjust A -1 --reason DAMAGE --lot AB123")
+        self.given("transfer receive #po A=1 --lot AB-123", "transfer receive #po A=1 --lot AB1234")
+        self.given("transfer receive #po --lot AB123 --yes --request-id #stopped")
+        self.assert_stock(on_hand=10)
+
+    def test_a_refused_lot_shows_the_requested_quantity(self) -> None:
+        self.given("stock set A 9 --lot L1")
+        for line in ("order sell #o A=2 --lot NOPE", "stock adjust A -2 --reason DAMAGE --lot NOPE"):
+            self.assertRegex(self.cli(line, REFUSED).stdout, r" 1 +2 +0 +LOT_NOT_FOUND")
+            self.assertEqual(self.objects(line, REFUSED)[0]["failed_lines"][0]["requested"], 2)
+
+    # ---- warnings ----
 
     def test_adjusting_for_damage_that_is_marked(self) -> None:
         self.given("stock set A 10")
@@ -350,12 +455,12 @@ class Recording(CommandCase):
         self.given(warning.split("run: holdfast ")[1])
         self.assert_stock(on_hand=3, damaged=0)
 
-    def test_a_delivery_is_entered_twice(self) -> None:
-        lines = ("transfer ship #po A=5 --to 1 --from-outside", "transfer receive #po")
-        self.assertEqual([self.cli(line).stderr for line in lines], ["", ""])
-        for line in lines:
-            self.assertRegex(self.cli(line).stderr, r"an earlier transfer .*units received: 5.* duplicate")
-        self.assert_stock(on_hand=10)
+    def test_setting_a_retired_level_says_that_it_is_revived(self) -> None:
+        self.given("stock set A 5", "stock retire A")
+        self.assertIn("was retired and is on sale again", self.cli("stock set A 5").stdout)
+        self.assertNotIn("was retired", self.cli("stock set A 6").stdout)
+        self.given("stock retire A")
+        self.assertIs(self.objects("stock set A 7")[0]["revived"], True)
 
     def test_a_zeroed_level_accepts_backorders(self) -> None:
         self.assertEqual(self.cli("stock set A 0").stderr, "")

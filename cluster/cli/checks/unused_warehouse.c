@@ -8,6 +8,7 @@
 
 #include "cli/hint.h"
 #include "cli/kept_text.h"
+#include "subject.h"
 
 /* A longer command would be cut off in the message. */
 #define MAX_HINT_BYTES 1500
@@ -37,22 +38,6 @@ static void refuse_arrival(const struct check *check)
 
 /* ---- orders ---- */
 
-static bool reacquires(const hf_request *request, const hf_v1_order *order)
-{
-    return request->command.kind == HF_DEDUCT && (request->command.reacquire || request->force) &&
-           order->state != HF_STATE_ACTIVE;
-}
-
-/* Returns the units of the line that the command would move, apart from released ones. */
-static int64_t affected_units(const hf_request *request, const hf_v1_order *order,
-                              const hf_v1_order_line *line)
-{
-    if (request->command.kind == HF_RETURN_ORDER) {
-        return line->deducted - line->returned;
-    }
-    return reacquires(request, order) ? line->expired : line->open;
-}
-
 /* Returns the command for the lines in the warehouse, or NULL if there are none. */
 static const char *command_for_lines(const struct check *check, const hf_v1_order *order)
 {
@@ -63,7 +48,7 @@ static const char *command_for_lines(const struct check *check, const hf_v1_orde
     operands[count++] = order->order_id;
     for (size_t i = 0; i < order->lines_count; i++) {
         const hf_v1_order_line *line = order->lines[i];
-        int64_t units = affected_units(check->request, order, line);
+        int64_t units = request_affected_units(check->request, order, line);
         if (units > 0 && line->warehouse == check->warehouse) {
             snprintf(text, sizeof text, "%s=%" PRId64 "@%" PRIu32, line->sku, units,
                      line->warehouse);
@@ -128,12 +113,12 @@ static void compare_order(const struct check *check, const hf_v1_order *order)
         const hf_v1_order_line *line = order->lines[i];
         if (line->warehouse == check->warehouse) {
             is_source = is_source || line->deducted > 0;
-        } else if (affected_units(check->request, order, line) > 0) {
+        } else if (request_affected_units(check->request, order, line) > 0) {
             other = line->warehouse;
         }
     }
     if (other == 0) {
-        if (reacquires(check->request, order)) {
+        if (request_reacquires(check->request, order)) {
             compare_released_units(check, order);
         }
         return;
@@ -199,27 +184,6 @@ static hf_verdict check_transfer(const struct check *check, struct cli *connecti
 
 /* ---- both ---- */
 
-static bool is_same_id(const char *a, const char *b)
-{
-    return a != NULL && b != NULL && strcmp(a, b) == 0;
-}
-
-/* Returns true if an earlier line of the batch changes the units of the same order or transfer. A
- * lookup would then not show what this command will find. */
-static bool is_changed_earlier(const struct collector *collector, const hf_request *request)
-{
-    for (size_t i = 0; collector != NULL && i < collector->earlier_count; i++) {
-        const hf_request *earlier = &collector->earlier[i];
-        bool keeps_units = earlier->command.kind == HF_EXTEND ||
-                           (earlier->command.kind == HF_CONFIRM && !earlier->command.reacquire);
-        if (!keeps_units && (is_same_id(earlier->command.order_id, request->command.order_id) ||
-                             is_same_id(earlier->transfer_id, request->transfer_id))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool check_unused_warehouse(struct cli *cli, const hf_request *request, uint32_t warehouse)
 {
     /* Keeps a batch from waiting for the timeout in each of its lines. */
@@ -229,7 +193,7 @@ bool check_unused_warehouse(struct cli *cli, const hf_request *request, uint32_t
     }
     bool is_transfer = request->transfer_id != NULL;
     const struct check check = {cli, request, warehouse, is_transfer ? "transfer" : "order"};
-    if (is_unreachable || is_changed_earlier(cli->collector, request)) {
+    if (is_unreachable || find_earlier_change(cli->collector, request) != NULL) {
         warn(&check);
         return true;
     }

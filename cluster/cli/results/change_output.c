@@ -59,7 +59,44 @@ static void append_skus_to_count(struct buffer *line, struct cli *cli, const cha
     }
 }
 
-static void print_failed_lines(const hf_v1_command_result *result)
+/* Returns the failed line with the quantity from the request. The ledger leaves that out if it
+ * refuses the line's lots. */
+static hf_v1_failed_line complete_failed_line(const hf_request *request, hf_v1_failed_line line)
+{
+    const hf_command *command = &request->command;
+    bool is_about_lots = line.reason == HF_LOT_NOT_FOUND || line.reason == HF_LOT_CONFLICT ||
+                         line.reason == HF_LOT_REQUIRED || line.reason == HF_LOT_BLOCKED;
+    if (!is_about_lots || line.requested != 0) {
+        return line;
+    }
+    line.requested = command->sku != NULL ? llabs(command->quantity) : 0;
+    for (size_t i = 0; i < command->line_count; i++) {
+        const hf_line *given = &command->lines[i];
+        /* Warehouse 0 is the default, the count's warehouse, or outside. */
+        bool is_there =
+            given->warehouse == line.warehouse ||
+            (given->warehouse == 0 && (line.warehouse <= 1 || command->kind == HF_SUBMIT_COUNT));
+        if (is_there && strcmp(given->sku, line.sku) == 0) {
+            line.requested += given->quantity;
+        }
+    }
+    return line;
+}
+
+void change_print_json(const hf_request *request, const hf_result *result,
+                       const hf_v1_command_result *message)
+{
+    hf_v1_command_result shown = *message;
+    hf_v1_failed_line line;
+    const hf_v1_failed_line *lines[] = {&line};
+    if (message->failed_lines_count == 1) { /* a refusal of lots has one line */
+        line = complete_failed_line(request, *message->failed_lines[0]);
+        shown.failed_lines = lines;
+    }
+    PRINT_JSON(render_result, result, &shown);
+}
+
+static void print_failed_lines(const hf_request *request, const hf_v1_command_result *result)
 {
     struct table table;
     struct buffer hints = {0};
@@ -69,10 +106,10 @@ static void print_failed_lines(const hf_v1_command_result *result)
     bool is_conflict = result->verdict == HF_ORDER_CONFLICT;
     table_begin(&table, stdout, is_conflict ? conflicting_line_headings : failed_line_headings);
     for (size_t i = 0; i < result->failed_lines_count; i++) {
-        const hf_v1_failed_line *line = result->failed_lines[i];
-        tabulate_failed_line(&table, line);
-        if (line->reason == HF_SKU_NOT_FOUND) {
-            warehouse_append_line_hint(&hints, line->sku, line->requested);
+        const hf_v1_failed_line line = complete_failed_line(request, *result->failed_lines[i]);
+        tabulate_failed_line(&table, &line);
+        if (line.reason == HF_SKU_NOT_FOUND) {
+            warehouse_append_line_hint(&hints, line.sku, line.requested);
         }
     }
     table_end(&table);
@@ -97,9 +134,9 @@ void change_print_line_table(const char *const *headings, const hf_v1_line *cons
     table_end(&table);
 }
 
-void change_print_lines(const hf_v1_command_result *message)
+void change_print_lines(const hf_request *request, const hf_v1_command_result *message)
 {
-    print_failed_lines(message);
+    print_failed_lines(request, message);
     change_print_line_table(placed_line_headings, message->placed_lines,
                             message->placed_lines_count);
     change_print_line_table(backordered_line_headings, message->backordered_lines,
@@ -119,7 +156,7 @@ static void print_table(struct cli *cli, const hf_request *request, const hf_res
     }
     cli_print_line(&line);
     buffer_free(&line);
-    change_print_lines(message);
+    change_print_lines(request, message);
     if (request->fill != HF_V1_FILL_ALL && message->placed_lines_count > 0) {
         print_dropped_units(&request->command, message);
     }
@@ -136,8 +173,7 @@ void change_show(struct cli *cli, const hf_request *request, const hf_result *re
         request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
     cli->exit_code = exit_code_of(result->verdict);
     if (cli->output == OUTPUT_JSON) {
-        const hf_v1_command_result *message = hf_result_message(result);
-        PRINT_JSON(render_result, result, message);
+        change_print_json(request, result, hf_result_message(result));
     } else {
         print_table(cli, request, result);
         if (may_create_stocks && result->verdict == HF_OK && !result->replayed) {

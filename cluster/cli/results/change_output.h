@@ -9,7 +9,9 @@ void change_show(struct cli *cli, const hf_request *request, const hf_result *re
 
 /* Prints tables of the order lines that failed, were assigned to a warehouse, or were
  * backordered. */
-void change_print_lines(const hf_v1_command_result *message);
+void change_print_lines(const hf_request *request, const hf_v1_command_result *message);
+void change_print_json(const hf_request *request, const hf_result *result,
+                       const hf_v1_command_result *message);
 /* Prints a table of order lines, unless there are none. */
 void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines,
                              size_t count);

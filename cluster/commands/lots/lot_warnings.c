@@ -2,11 +2,10 @@
  * omitted. */
 #include "lot_warnings.h"
 
-#include <ctype.h>
-
 #include "base/limits.h"
 #include "base/phrases.h"
 #include "booked_lots.h"
+#include "cli/checks/recalled_lots.h"
 #include "cli/hint.h"
 #include "counted_marks.h"
 #include "unverified.h"
@@ -70,38 +69,17 @@ static void warn_if_undated(struct cli *cli, const hf_v1_lot_units *units)
     }
 }
 
-/* Compares two names without regard to case and separators. */
-static bool names_resemble(const char *a, const char *b)
-{
-    static const char separators[] = " -_./";
-    for (;; a++, b++) {
-        a += strspn(a, separators);
-        b += strspn(b, separators);
-        if (*a == '\0' || tolower((unsigned char)*a) != tolower((unsigned char)*b)) {
-            return *a == *b;
-        }
-    }
-}
-
-/* The ledger warns of B-7 only if the same stock level has units of a blocked B7. */
 static void warn_if_like_recalled(struct cli *cli, const hf_v1_lot_units *units)
 {
-    const hf_v1_list_lots_request filter = {.size = sizeof filter,
-                                            .sku = units->sku,
-                                            .recalled_only = true,
-                                            .page_size = LIMIT_PAGE_ROWS};
-    hf_v1_list_lots_response *page;
-    hf_verdict verdict = CLI_CALL(cli, hf_v1_list_lots(cli->client, &filter, NULL, &page));
-    for (size_t i = 0; verdict == HF_OK && i < page->count; i++) {
-        const char *recalled = page->items[i]->lot;
-        if (strcmp(recalled, units->lot) != 0 && names_resemble(recalled, units->lot)) {
-            cli_note(cli,
-                     "warning: lot %s resembles the recalled lot %s. If they are the same, run: %s",
-                     units->lot, recalled,
-                     hint_command("lot block", HINT_OPERANDS(units->sku, units->lot), NULL));
-        }
+    hf_verdict verdict;
+    struct error ignored;
+    const char *recalled = find_recalled_lookalike(cli, units->sku, units->lot, &verdict, &ignored);
+    if (recalled != NULL) {
+        cli_note(cli,
+                 "warning: lot %s resembles the recalled lot %s. If they are the same, run: %s",
+                 units->lot, recalled,
+                 hint_command("lot block", HINT_OPERANDS(units->sku, units->lot), NULL));
     }
-    hf_free(page);
 }
 
 /* Warns that a write-off without --lot removes sellable units. The user may have meant the blocked
@@ -182,7 +160,10 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
             checked++;
         }
     }
-    warn_about_gains(cli, result);
+    /* These commands only move or post units whose lot's name was accepted earlier. */
+    if (!is_checked_for_recalled_lots(request->command.kind)) {
+        warn_about_gains(cli, result);
+    }
 }
 
 bool refusal_asks_for_lot_count(const char *message)

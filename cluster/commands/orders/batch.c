@@ -12,7 +12,9 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "base/probe.h"
 #include "base/text_reader.h"
+#include "cli/checks/review.h"
 #include "cli/results/change_output.h"
 #include "cli/results/change_text.h"
 #include "cli/subcommand.h"
@@ -40,6 +42,12 @@ struct batch {
     uint32_t capacity;
     uint32_t line; /* the number of the line that is being parsed */
     uint32_t bad_lines;
+    /* The objections to the first lines that have one. */
+    struct {
+        uint32_t line;
+        const char *text;
+    } objections[MAX_BAD_LINES];
+    uint32_t objection_count;
 };
 
 static void free_batch(struct batch *batch)
@@ -71,9 +79,13 @@ static void *copy_array(const void *items, size_t bytes)
 
 /* Receives the request that a line's subcommand built, and adds it to the batch. The request's
  * arrays are valid only during this call, so they are copied. */
-static void collect_request(void *user, const hf_request *given)
+static void collect_request(void *user, const hf_request *given, const char *objection)
 {
     struct batch *batch = user;
+    if (objection != NULL && batch->objection_count < MAX_BAD_LINES) {
+        batch->objections[batch->objection_count].line = batch->line;
+        batch->objections[batch->objection_count++].text = objection;
+    }
     if (batch->count == batch->capacity) {
         batch->capacity = batch->capacity * 2 + 8;
         batch->requests =
@@ -216,7 +228,8 @@ static bool read_text(struct batch *batch, const char *path)
 static void print_json(const struct batch *batch, const hf_results *results)
 {
     for (size_t i = 0; i < results->count; i++) {
-        PRINT_JSON(render_result, &results->items[i], hf_result_message_at(results, i));
+        change_print_json(&batch->requests[i], &results->items[i],
+                          hf_result_message_at(results, i));
     }
     /* A warning may wait for a read, which must not delay any result. */
     for (size_t i = 0; i < results->count; i++) {
@@ -239,7 +252,7 @@ static void print_table(const struct batch *batch, const hf_results *results)
         buffer_printf(&line, "line %" PRIu32 ": ", batch->lines[i]);
         change_append_outcome(&line, &batch->requests[i], result, hf_result_message_at(results, i));
         cli_print_line(&line);
-        change_print_lines(hf_result_message_at(results, i));
+        change_print_lines(&batch->requests[i], hf_result_message_at(results, i));
         warn_about_result(batch->cli, &batch->requests[i], result,
                           hf_result_message_at(results, i));
     }
@@ -281,6 +294,15 @@ static void report_failed_call(struct batch *batch, const hf_results *results)
     }
 }
 
+static void report_objections(struct batch *batch)
+{
+    for (uint32_t i = 0; i < batch->objection_count; i++) {
+        batch->line = batch->objections[i].line;
+        refuse_line(batch, batch->objections[i].text);
+    }
+    cli_fail(batch->cli, EXIT_CODE_USAGE, "nothing was changed");
+}
+
 static void send(struct batch *batch)
 {
     struct cli *cli = batch->cli;
@@ -288,9 +310,13 @@ static void send(struct batch *batch)
     if (!cli_connect(cli)) {
         return;
     }
-    hf_verdict verdict = CLI_CALL(cli, hf_execute_atomic(cli->client, batch->requests, batch->count,
-                                                         cli->request_id, 0, NULL, &results));
-    if (verdict < 0) {
+    bool is_probe = batch->objection_count > 0;
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_execute_atomic(cli->client, batch->requests, batch->count, cli->request_id,
+                                        is_probe ? PROBE_TIME_MS : 0, NULL, &results));
+    if (is_probe && probe_is_unmatched(verdict)) {
+        report_objections(batch);
+    } else if (verdict < 0) {
         report_failed_call(batch, results);
     } else {
         cli->exit_code = exit_code_of(verdict);

@@ -3,13 +3,11 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "cli/change.h"
 #include "cli/hint.h"
 #include "cli/moment.h"
 #include "cli/subcommand.h"
-#include "cli/warnings.h"
 #include "conditions.h"
 #include "output/readable.h"
 #include "output/render.h"
@@ -83,34 +81,9 @@ const struct subcommand transfer_ship_subcommand = {
 
 static void run_receive(struct cli *cli)
 {
-    /* With JSON output or in `holdfast batch` (which sets a collector), only send the request. The
-     * rest of this function adds notes for a person. */
-    if (cli->output != OUTPUT_TABLE || cli->collector != NULL) {
-        change_run_request(cli, &request);
-        return;
-    }
-    if (!cli_connect(cli)) {
-        return;
-    }
-    /*
-     * Transfer ids can be reused. If an earlier, closed transfer has the same id, this receipt may
-     * be a duplicate of that transfer's receipt, so the user gets a warning. Look for the closed
-     * transfer before sending the receipt. The receipt may close the current transfer, whose record
-     * then replaces the earlier one.
-     */
-    const hf_v1_get_transfer_request get = {
-        .size = sizeof get, .transfer_id = request.transfer_id, .closed = true};
-    hf_v1_get_transfer_response *closed_reply;
-    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &closed_reply));
-    if (verdict == HF_UNREACHABLE || verdict == HF_CLOSED) {
-        cli_fail_call(cli, verdict, closed_reply->message, NULL);
-    } else if (change_run_request(cli, &request).is_applied && verdict == HF_OK) {
-        warn_about_reused_transfer_id(cli, closed_reply->transfer,
-                                      "If this receipt is a duplicate, its units are now counted "
-                                      "twice; remove them with holdfast stock adjust");
-    }
-    hf_free(closed_reply);
-    if (request.command.line_count > 0 && cli->exit_code == EXIT_CODE_DONE) {
+    change_run_request(cli, &request);
+    if (cli->output == OUTPUT_TABLE && cli->collector == NULL && request.command.line_count > 0 &&
+        cli->exit_code == EXIT_CODE_DONE) {
         print_outstanding_lines(cli, request.transfer_id);
     }
 }
@@ -135,21 +108,6 @@ const struct subcommand transfer_receive_subcommand = {
     .run = run_receive,
 };
 
-/* Warns if --reason LOST is given without --lost. This is not an error, because existing scripts
- * rely on the reason having no effect. */
-static bool warn_of_lost_reason(struct cli *cli)
-{
-    const char *reason = request.command.reason;
-    if (!request.lost && reason != NULL && strcasecmp(reason, "LOST") == 0) {
-        cli_note(cli,
-                 "warning: --reason %s writes nothing off; without --lost, outstanding units go "
-                 "back on sale in their source warehouse. To remove them afterwards, use "
-                 "holdfast stock adjust",
-                 reason);
-    }
-    return true;
-}
-
 const struct subcommand transfer_cancel_subcommand = {
     .name = "transfer cancel",
     .title = "Cancel the rest of a transfer",
@@ -157,14 +115,12 @@ const struct subcommand transfer_cancel_subcommand = {
     .summary = "Cancel the rest of a transfer. Units not yet received go back to their source "
                "warehouse; for a supplier delivery, they are no longer expected.",
     .details = "If the units left the source and will never arrive, use --lost. Otherwise they are "
-               "for sale there again. --reason LOST is only a label in the history, and does not "
-               "replace --lost.",
+               "for sale there again.",
     .examples = "holdfast transfer cancel po-1001\n"
                 "holdfast transfer cancel truck-1 --lost\n",
     .options = OPTIONS(
         FLAG_OPTION("lost", &request.lost, "Write the units off instead of returning them")),
     .id = {"the transfer id", &request.transfer_id},
-    .check = warn_of_lost_reason,
     .sends = HF_CANCEL_TRANSFER,
 };
 

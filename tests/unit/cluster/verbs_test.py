@@ -516,7 +516,7 @@ class PastValue(unittest.TestCase):
         self.assertEqual([self.in_transit(STAND_IN_ARRIVAL=step) for step in "1234"], [6] * 4)
 
     def test_a_reused_id_does_not_hide_the_closed_transfer(self):
-        self.assertEqual(self.in_transit("transfer receive t", "transfer ship t x=1 --to 2"), 6)
+        self.assertEqual(self.in_transit("transfer receive t", "transfer ship t x=1 --to 2 --yes"), 6)
 
 
 class Waiting(unittest.TestCase):
@@ -559,7 +559,8 @@ class Bench(unittest.TestCase):
         for args in ([], ["--clients", "1000"], ["--batch", "10", "--clients", "4", "--inflight", "4"],
                      ["--distribution", "hot", "--skus", "1"], ["--distribution", "zipf", "--reads", "50"], ["--reads", "100"],
                      ["--workload", "checkout"], ["--workload", "checkout", "--batch", "10", "--reads", "50"]):
-            result = holdfast("bench", "--duration", "200ms", "--skus", "50", "-o", "json", *args)
+            skus = [] if "--skus" in args else ["--skus", "50"]
+            result = holdfast("bench", "--duration", "200ms", *skus, "-o", "json", *args)
             self.assertEqual(result.returncode, 0, result.stderr)
             (got,) = lines_of(result)
             self.assertEqual(list(got), ["ops_per_s", "p50_ms", "p99_ms", "p999_ms", "max_ms", "errors", "seconds"])

@@ -1,0 +1,113 @@
+/* cancellation.c - see cancellation.h. */
+#include "cancellation.h"
+
+#include <inttypes.h>
+
+#include "cli/hint.h"
+#include "commands/import/rules/import_policy.h"
+#include "output/readable.h"
+
+/* From this ledger version on, the ledger refuses to cancel a partly shipped, confirmed order. */
+#define PARTLY_SHIPPED_VERSION 7
+
+static bool is_sold(const hf_v1_order_line *line)
+{
+    return line->deducted > line->returned;
+}
+
+/* Returns the time of the first row of `history` that sold units of the stock level before its
+ * newest observation, or 0. */
+static int64_t sold_before_observation(const hf_v1_list_history_response *history,
+                                       const hf_v1_stock *stock)
+{
+    for (size_t i = 0; i < history->count; i++) {
+        const hf_v1_history_row *row = history->items[i];
+        int64_t sold_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
+        if (row->op == HF_OP_DEDUCT && row->warehouse == stock->warehouse &&
+            strcmp(row->sku, stock->sku) == 0 && sold_ms < stock->observed_at_ms) {
+            return sold_ms;
+        }
+    }
+    return 0;
+}
+
+/* Returns true if there is no need to look at more stock levels. */
+static bool check_levels(struct subject *subject, const hf_v1_list_history_response *history,
+                         const hf_stock_key *keys, size_t count)
+{
+    struct cli *cli = subject->connection;
+    hf_stock_list *list;
+    hf_verdict verdict = CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &list));
+    subject_accept(subject, verdict, list->message);
+    bool is_done = verdict < 0;
+    for (size_t i = 0; !is_done && i < list->count; i++) {
+        const hf_v1_stock *stock =
+            list->items[i].verdict == HF_OK ? hf_stock_message_at(list, i) : NULL;
+        int64_t sold_ms = stock != NULL ? sold_before_observation(history, stock) : 0;
+        if (sold_ms != 0) {
+            char time[READABLE_BYTES];
+            subject_object(subject,
+                           "%s in warehouse %" PRIu32 " was set or counted after the sale, so the "
+                           "units may be counted twice. If that quantity left them out, add --yes. "
+                           "If it included them, give the time of the sale: --occurred-at \"%s\"",
+                           stock->sku, stock->warehouse, readable_time(sold_ms, time));
+            is_done = true;
+        }
+    }
+    hf_free(list);
+    return is_done;
+}
+
+static void check_observations(struct subject *subject, const hf_v1_order *order)
+{
+    struct cli *cli = subject->connection;
+    const hf_v1_list_history_request filter = {.size = sizeof filter,
+                                               .order_id = order->order_id,
+                                               .page_size = LIMIT_PAGE_ROWS,
+                                               .newest_first = true};
+    hf_v1_list_history_response *history;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_list_history(cli->client, &filter, NULL, &history));
+    bool is_done = !subject_accept(subject, verdict, history->message);
+    for (size_t next = 0; !is_done && next < order->lines_count;) {
+        hf_stock_key keys[LIMIT_PAGE_ROWS];
+        size_t count = 0;
+        for (; next < order->lines_count && count < LIMIT_PAGE_ROWS; next++) {
+            const hf_v1_order_line *line = order->lines[next];
+            if (is_sold(line)) {
+                keys[count++] = (hf_stock_key){line->sku, line->warehouse};
+            }
+        }
+        is_done = count > 0 && check_levels(subject, history, keys, count);
+    }
+    hf_free(history);
+}
+
+void check_cancellation(struct subject *subject)
+{
+    const hf_request *request = subject->request;
+    const hf_v1_order *order = request->command.kind == HF_CANCEL ? subject_order(subject) : NULL;
+    bool has_sold = false;
+    bool has_open = false;
+    for (size_t i = 0; order != NULL && i < order->lines_count; i++) {
+        has_sold = has_sold || is_sold(order->lines[i]);
+        has_open = has_open || order->lines[i]->open > 0;
+    }
+    if (!has_sold) {
+        return;
+    }
+    if (has_open && order->confirmed_at_ms != 0 &&
+        import_ledger_version(subject->connection, PARTLY_SHIPPED_VERSION) >=
+            PARTLY_SHIPPED_VERSION) {
+        return;
+    }
+    if (request->occurred_at_ms == 0) {
+        check_observations(subject, order);
+    }
+    if (has_open) {
+        subject_object(subject,
+                       "order %s is partly shipped, and the shipped units would go back on sale. "
+                       "If they have come back, add --yes. To cancel only the rest, run: %s",
+                       order->order_id,
+                       hint_command("order release", HINT_OPERANDS(order->order_id), NULL));
+    }
+}

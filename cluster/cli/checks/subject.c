@@ -1,0 +1,133 @@
+/* subject.c - see subject.h. */
+#include "subject.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "cli/kept_text.h"
+
+struct subject subject_of(struct cli *cli, const hf_request *request)
+{
+    return (struct subject){.cli = cli,
+                            .connection = cli->collector != NULL ? cli->collector->cli : cli,
+                            .request = request};
+}
+
+void subject_free(struct subject *subject)
+{
+    buffer_free(&subject->objections);
+    hf_free(subject->order);
+    hf_free(subject->transfer);
+}
+
+void subject_object(struct subject *subject, const char *format, ...)
+{
+    char text[2048];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    if (subject->objections.len > 0) {
+        subject->objections.len--; /* the NUL */
+        buffer_printf(&subject->objections, ". Also, ");
+    }
+    buffer_append(&subject->objections, text, strlen(text) + 1);
+}
+
+const char *subject_objections(const struct subject *subject)
+{
+    return subject->objections.len > 0 ? kept_text((const char *)subject->objections.data) : NULL;
+}
+
+/* ---- lookups ---- */
+
+static void fail(struct subject *subject)
+{
+    subject->cli->exit_code = subject->connection->exit_code;
+    subject->has_failed = true;
+}
+
+bool subject_connect(struct subject *subject)
+{
+    if (!subject->has_failed && !cli_connect(subject->connection)) {
+        fail(subject);
+    }
+    return !subject->has_failed;
+}
+
+bool subject_accept(struct subject *subject, hf_verdict verdict, const char *message)
+{
+    if (verdict == HF_DENIED || verdict == HF_UNSUPPORTED || verdict == HF_REFUSED ||
+        verdict == HF_INVALID_ARGUMENT) {
+        cli_note(subject->cli, "warning: cannot check the command before sending it: %s", message);
+    } else if (verdict < 0) {
+        cli_fail_call(subject->connection, verdict, message, NULL);
+        fail(subject);
+    }
+    return verdict == HF_OK;
+}
+
+const hf_v1_order *subject_order(struct subject *subject)
+{
+    struct cli *cli = subject->connection;
+    if (subject->order == NULL && subject_connect(subject)) {
+        const hf_v1_get_order_request get = {.size = sizeof get,
+                                             .order_id = subject->request->command.order_id};
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_get_order(cli->client, &get, NULL, &subject->order));
+        subject_accept(subject, verdict, subject->order->message);
+    }
+    return subject->order != NULL && subject->order->verdict == HF_OK ? subject->order->order
+                                                                      : NULL;
+}
+
+const hf_v1_transfer_on_its_way *subject_transfer(struct subject *subject)
+{
+    struct cli *cli = subject->connection;
+    if (subject->transfer == NULL && subject_connect(subject)) {
+        const hf_v1_get_transfer_request get = {.size = sizeof get,
+                                                .transfer_id = subject->request->transfer_id};
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &subject->transfer));
+        subject_accept(subject, verdict, subject->transfer->message);
+    }
+    return subject->transfer != NULL && subject->transfer->verdict == HF_OK
+               ? subject->transfer->transfer
+               : NULL;
+}
+
+/* ---- the units that a command without lines moves ---- */
+
+bool request_reacquires(const hf_request *request, const hf_v1_order *order)
+{
+    return request->command.kind == HF_DEDUCT && (request->command.reacquire || request->force) &&
+           order->state != HF_STATE_ACTIVE;
+}
+
+int64_t request_affected_units(const hf_request *request, const hf_v1_order *order,
+                               const hf_v1_order_line *line)
+{
+    if (request->command.kind == HF_RETURN_ORDER) {
+        return line->deducted - line->returned;
+    }
+    return request_reacquires(request, order) ? line->expired : line->open;
+}
+
+static bool is_same_id(const char *a, const char *b)
+{
+    return a != NULL && b != NULL && strcmp(a, b) == 0;
+}
+
+const hf_request *find_earlier_change(const struct collector *collector, const hf_request *request)
+{
+    for (size_t i = collector != NULL ? collector->earlier_count : 0; i-- > 0;) {
+        const hf_request *earlier = &collector->earlier[i];
+        bool keeps_units = earlier->command.kind == HF_EXTEND ||
+                           (earlier->command.kind == HF_CONFIRM && !earlier->command.reacquire);
+        if (!keeps_units && (is_same_id(earlier->command.order_id, request->command.order_id) ||
+                             is_same_id(earlier->transfer_id, request->transfer_id))) {
+            return earlier;
+        }
+    }
+    return NULL;
+}
