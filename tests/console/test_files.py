@@ -311,11 +311,12 @@ class Tasks(NewNode):
 
     def test_marks_apply_to_new_levels_and_other_values_are_named(self) -> None:
         self.holdfast("stock", "set", "JUG", 3)
+        self.holdfast("stock", "mark", "JUG", 3, "--as", "damaged")
         self.open_console()
         self.upload(text("sku,on_hand,damaged,retired", "MUG,12,4,0", "POT,5,0,1", "JUG,7,2,0"))
         self.preview("Damaged 0 4", "marks the stock level as retired", "values of 1 row are not imported")
         self.apply()
-        self.assertEqual((self.levels(), self.levels("damaged")), ({"MUG": 12, "JUG": 7}, {"MUG": 4, "JUG": 0}))
+        self.assertEqual((self.levels(), self.levels("damaged")), ({"MUG": 12, "JUG": 7}, {"MUG": 4, "JUG": 3}))
 
     def test_a_net_feed_adds_the_confirmed_orders(self) -> None:
         self.holdfast("import", "-", stdin=STOCK)

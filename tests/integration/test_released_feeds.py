@@ -37,7 +37,8 @@ class AtVersion4(FeedCase):
 
         by_lot = "sku,lot,expires,on_hand\nC,L1,2020-01-20,4\n"
         self.assert_stops(by_lot, "requires ledger version 5", "--by-lot")
-        self.assertIn("are not read", self.assert_imports(by_lot, {"C": 4}))
+        self.assert_stops(by_lot, "shows as expired")
+        self.assertIn("are not read", self.assert_imports(by_lot.replace("2020", "2099"), {"C": 4}))
         self.assertNotIn("lot", self.json_lines("export", "stock")[0])
 
     def test_with_a_node_of_the_previous_release(self) -> None:
