@@ -9,7 +9,10 @@ import harness  # first: it finds grpcio and the stubs
 import grpc
 from holdfast.v1 import cluster_pb2, ledger_pb2
 
+from archives import Archiver
+from cluster import set_stock
 from harness import seconds, wait_until
+from recovery import RecoveryCase
 
 DIGEST_INTERVAL_ENTRIES = 1000  # base/limits.h
 SPOIL_STATE = harness.BUILD / "tests/integration/spoil_state"
@@ -179,6 +182,31 @@ class Digest(harness.TestCase):
         # Once that stock is changed, it shows in the digest.
         self.write_until_it_stops(victim)
         self.write()
+
+
+class ArchivedDigest(RecoveryCase):
+    def archive_a_write(self, cluster, archive, sku):
+        archiver = Archiver(cluster.endpoints, archive, "--interval", "20ms")
+        self.addCleanup(archiver.stop)
+        archiver.start()
+        result = cluster.leader().stubs.ledger.SetStock(set_stock(sku, 1), timeout=seconds(30))
+        archiver.wait_durable(result.log_index)
+        archiver.stop()
+
+    def test_a_log_that_replays_to_another_digest_is_not_restored(self):
+        cluster, archive = self.open_cluster(1), harness.WORK.new("archive")
+        (node,) = cluster.nodes
+        self.archive_a_write(cluster, archive, "MUG")
+        self.expect(harness.holdfast("archive", "check", archive))
+
+        self.assertEqual(node.terminate(), 0)
+        spoil(node, "--keep-digest")
+        cluster.start()
+        self.archive_a_write(cluster, archive, "POT")
+        checked = self.expect(harness.holdfast("archive", "check", archive), 1)
+        self.assertIn("the replayed ledger differs", checked.stderr)
+        refused = self.restore(archive, self.new_cluster(1).nodes[0], status=1)
+        self.assertIn("the replayed ledger differs", refused.stderr)
 
 
 if __name__ == "__main__":
