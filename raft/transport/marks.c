@@ -40,9 +40,9 @@ void marks_learn(const struct peer *peer, const struct peer_mark *mark)
     }
 }
 
-/* Sends this node's mark to a peer that is connected and supports marks. If the send queue is full,
- * the announcement is dropped. That is harmless: the peer then remembers an earlier mark, which
- * cannot make this node's directory look outdated. */
+/* Sends this node's mark to a peer that is connected. If the send queue is full, the announcement
+ * is dropped. That is harmless: the peer then remembers an earlier mark, which cannot make this
+ * node's directory look outdated. */
 void marks_announce(struct peer *peer)
 {
     struct transport *transport = peer->transport;

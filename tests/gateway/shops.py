@@ -129,8 +129,7 @@ class Shop:
         return gateway
 
     def wait_until_caught_up(self):
-        if self._program == gateways.PROGRAM:  # 0.3.0 has no late checks
-            wait_for_late_checks(self.gateway)
+        wait_for_late_checks(self.gateway)
 
     def restart(self):
         with outage("down", self.gateway):

@@ -119,8 +119,7 @@ class OfPreviousRelease(ClientCase):
 
     def test_java(self):
         shutil.copy(released.holdfastd().parents[1] / "api/openapi.json", self.directory)
-        read = self.java(self.node)
-        self.assertEqual((read["sale"], read["refusal"]), ("OK", "INSUFFICIENT_STOCK"))
+        self.assertEqual(self.java(self.node), CHECKOUT | {"index": 5_000_000_000})
 
     def test_php_through_a_gateway(self):
         shutil.copy(released.gateway().with_name("openapi.json"), self.directory)

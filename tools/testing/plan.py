@@ -60,9 +60,9 @@ class Part:
 
 
 def releases(build: Build, *options: str) -> dict[str, list[str]]:
-    """Returns the step that builds the earlier releases. It needs the Python stubs of the given build."""
+    """Returns the step that builds the previous release. It needs the Python stubs of the given build."""
     command = ["/usr/bin/python3", "-B", "tests/integration/released.py", *options]
-    return {"earlier releases": ["env", f"HOLDFAST_BUILD={build.directory}", *command]}
+    return {"previous release": ["env", f"HOLDFAST_BUILD={build.directory}", *command]}
 
 
 # A test belongs to the first part of its build that lists one of its suites. "*" matches every test.

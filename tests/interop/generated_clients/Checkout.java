@@ -22,8 +22,7 @@ final class Checkout {
     public static void main(String[] arguments) throws Exception {
         ApiClient client = new ApiClient().setBasePath(arguments[0]);
         if (!arguments[1].isEmpty()) {
-            // A client of release 0.6.0 lacks this method, and must compile too.
-            ApiClient.class.getMethod("setBearerToken", String.class).invoke(client, arguments[1]);
+            client.setBearerToken(arguments[1]);
         }
         LedgerApi ledger = new LedgerApi(client);
         ledger.setStock(
