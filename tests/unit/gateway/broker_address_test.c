@@ -4,7 +4,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include "queue/broker.h"
-#include "queue/kafka_address.h"
+#include "queue/kafka/kafka_address.h"
 
 static struct broker_address *parse(const char *url)
 {

@@ -13,8 +13,8 @@
 #include <time.h>
 
 #include "queue/broker.h"
-#include "queue/kafka_rewind.h"
-#include "queue/kafka_topics.h"
+#include "queue/kafka/kafka_rewind.h"
+#include "queue/kafka/kafka_topics.h"
 
 #define HOUR_MS       INT64_C(3600000)
 #define WINDOW_MS     (23 * HOUR_MS)

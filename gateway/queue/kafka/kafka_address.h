@@ -7,7 +7,7 @@
 
 #include <librdkafka/rdkafka.h>
 
-#include "broker.h"
+#include "queue/broker.h"
 
 /* Returns false if the URL is invalid. The caller must free the address with broker_address_free in
  * either case. */

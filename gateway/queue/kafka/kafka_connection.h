@@ -5,7 +5,7 @@
 #include <librdkafka/rdkafka.h>
 #include <time.h>
 
-#include "broker_protocol.h"
+#include "queue/broker_protocol.h"
 
 struct kafka_message {
     struct broker_message message;

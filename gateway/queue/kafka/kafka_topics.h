@@ -7,7 +7,7 @@
 
 #include <librdkafka/rdkafka.h>
 
-#include "broker.h"
+#include "queue/broker.h"
 
 /* Writes the name of the topic for one stream of an exchange, such as "holdfast.changes". */
 void kafka_stream_name(struct buffer *name, const char *exchange, const char *stream);

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "broker_url.h"
+#include "queue/broker_url.h"
 
 #define DEFAULT_KAFKA_PORT ":9092"
 

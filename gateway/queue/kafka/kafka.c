@@ -21,7 +21,7 @@
 #include <time.h>
 
 #include "base/limits.h"
-#include "broker_protocol.h"
+#include "queue/broker_protocol.h"
 #include "kafka_address.h"
 #include "kafka_consumer.h"
 #include "kafka_login.h"
