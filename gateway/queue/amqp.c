@@ -84,13 +84,7 @@ static char *copy_text(amqp_bytes_t bytes)
 static void free_message(struct broker_message *message)
 {
     struct amqp_message *amqp_message = (struct amqp_message *)message;
-    buffer_free(&message->body);
-    free(message->key);
-    free(message->type);
-    free(message->id);
-    free(message->sender);
-    free(message->fallback_id);
-    free(message->fallback_sender);
+    broker_message_free_fields(message);
     free(amqp_message->content_type);
     free(amqp_message->message_id);
     free(amqp_message->type);

@@ -5,6 +5,8 @@
 #ifndef GATEWAY_QUEUE_BROKER_PROTOCOL_H
 #define GATEWAY_QUEUE_BROKER_PROTOCOL_H
 
+#include <stdlib.h>
+
 #include "broker.h"
 
 struct broker_protocol {
@@ -53,5 +55,17 @@ struct broker {
 extern const struct broker_protocol amqp_protocol;
 extern const struct broker_protocol kafka_protocol;
 extern const struct broker_protocol rocketmq_protocol;
+
+/* Frees the fields that all protocols share. For a protocol's broker_message.free. */
+static inline void broker_message_free_fields(struct broker_message *message)
+{
+    buffer_free(&message->body);
+    free(message->key);
+    free(message->type);
+    free(message->id);
+    free(message->sender);
+    free(message->fallback_id);
+    free(message->fallback_sender);
+}
 
 #endif

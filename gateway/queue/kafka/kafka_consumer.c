@@ -86,13 +86,7 @@ void kafka_on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
 static void free_message(struct broker_message *message)
 {
     struct kafka_message *kafka_message = (struct kafka_message *)message;
-    buffer_free(&message->body);
-    free(message->key);
-    free(message->type);
-    free(message->id);
-    free(message->sender);
-    free(message->fallback_id);
-    free(message->fallback_sender);
+    broker_message_free_fields(message);
     if (kafka_message->headers != NULL) {
         rd_kafka_headers_destroy(kafka_message->headers);
     }

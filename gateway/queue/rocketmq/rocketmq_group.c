@@ -29,10 +29,7 @@ static const struct bytes empty_body;
 void rocketmq_free_message(struct broker_message *message)
 {
     struct rocketmq_message *rocketmq_message = (struct rocketmq_message *)message;
-    buffer_free(&message->body);
-    free(message->key);
-    free(message->type);
-    free(message->id);
+    broker_message_free_fields(message);
     buffer_free(&rocketmq_message->properties);
     buffer_free(&rocketmq_message->from);
     free(rocketmq_message);
