@@ -158,6 +158,8 @@ static void invoke_callback(const struct program_callback *callback, void *objec
         callback->on_results(callback->user, object);
     } else if (callback->on_stocks != NULL) {
         callback->on_stocks(callback->user, object);
+    } else if (callback->on_order != NULL) {
+        callback->on_order(callback->user, object);
     } else if (callback->on_health != NULL) {
         callback->on_health(callback->user, object);
     } else {
@@ -477,7 +479,7 @@ int request_submit(struct request *request, const char *path, const hf_call_opti
     struct call *call = request->call;
     call->callback = callback;
     if (callback.on_results == NULL && callback.on_stocks == NULL && callback.on_identity == NULL &&
-        callback.on_health == NULL && request->refusal == HF_OK) {
+        callback.on_health == NULL && callback.on_order == NULL && request->refusal == HF_OK) {
         error_set(&request->error, "callback is NULL");
         refuse(request, HF_INVALID_ARGUMENT);
     }

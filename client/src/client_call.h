@@ -46,6 +46,7 @@ struct program_callback {
     hf_stock_callback on_stocks;
     hf_identity_callback on_identity;
     hf_health_callback on_health;
+    void (*on_order)(void *user, hf_order *order);
     void *user;
 };
 

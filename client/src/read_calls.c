@@ -2,6 +2,7 @@
  * read_calls.c - the public reads of holdfast.h, and the single-node calls of node.h. Each read is
  * converted to the corresponding request of messages.h.
  */
+#include "client/private.h"
 #include "codec/method.h"
 #include "codecs.h"
 #include "holdfast/v1/cluster.pb-c.h"
@@ -265,6 +266,19 @@ hf_verdict hf_get_order(hf_client *client, const char *order_id, const hf_call_o
 {
     const hf_v1_get_order_request read = {.order_id = order_id};
     return read_call(client, &READ_GET_ORDER, &read, &REPLY_ORDER, options, out);
+}
+
+int client_submit_get_order(hf_client *client, const char *order_id, const hf_call_options *options,
+                            void (*callback)(void *user, hf_order *order), void *user)
+{
+    const hf_v1_get_order_request read = {.order_id = order_id};
+    struct request request;
+    if (request_begin(&request, client, REQUEST_SUBMITS, &REPLY_ORDER, READ_ARENA_BYTES)) {
+        /* request_submit reports a failure. */
+        (void)read_encode(&request, &READ_GET_ORDER, &read, options);
+    }
+    return request_submit(&request, METHOD_PATH(get_order), options,
+                          (struct program_callback){.on_order = callback, .user = user});
 }
 
 hf_verdict hf_list_orders(hf_client *client, const hf_order_filter *filter, uint32_t page_size,

@@ -16,6 +16,10 @@ void client_separate_reservations(hf_client *client);
  * attempt timeout (long_attempts.h). The same conditions apply. */
 void client_allow_long_attempts(hf_client *client);
 
+/* The asynchronous form of hf_get_order; see hf_submit. */
+int client_submit_get_order(hf_client *client, const char *order_id, const hf_call_options *options,
+                            void (*callback)(void *user, hf_order *order), void *user);
+
 /* How a client's commands have travelled. A call with several commands counts as one command. */
 struct client_traffic {
     uint64_t answered;  /* commands that got a verdict from the ledger */
