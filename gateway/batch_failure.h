@@ -16,6 +16,23 @@ static inline const char *batch_failure_message(const hf_results *results)
     return results->count > 0 ? results->items[0].message : hf_last_error();
 }
 
+/* A node rejects a whole batch if it is too large or has one bad request. */
+static inline bool batch_is_rejected(hf_verdict verdict)
+{
+    return verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED;
+}
+
+/* A negative verdict is not a decision of the ledger but a client error, such as HF_UNREACHABLE. */
+static inline bool batch_has_verdicts(const hf_results *results)
+{
+    for (size_t i = 0; i < results->count; i++) {
+        if (results->items[i].verdict < 0) {
+            return false;
+        }
+    }
+    return results->count > 0;
+}
+
 /* Returns true if the nodes or the ledger version are too old for a valid command. HF_REFUSED can
  * also mean a read-only ledger, which is worth waiting for. */
 static inline bool failure_is_unsupported(hf_verdict verdict, const char *message)

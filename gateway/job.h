@@ -54,6 +54,7 @@ struct service {
 
 const void *job_input(const struct job *job);
 const struct service_options *job_service_options(const struct job *job);
+const char *job_method_name(const struct job *job);
 /* Returns true if the caller has only the role `availability`. */
 bool job_has_only_availability(const struct job *job);
 /* Returns the ledger request id for the call's Idempotency-Key header, or NULL if there is no such
@@ -71,9 +72,13 @@ char *job_text(struct job *job, const char *format, ...) __attribute__((format(p
 /* Sends the command, and calls `answer` with its one result. A repeated order command is first
  * resolved (order_repeats.h). If the command cannot be submitted, the job fails instead. */
 void job_send(struct job *job, const hf_request *request, job_answer answer);
-/* For an `answer` callback that has to block. Calls `next` with the same results in the thread
- * pool, as a blocking handler. The callback must not use the job afterwards. */
+/* For a non-blocking handler or an `answer` callback that has to block. Calls `next` in the thread
+ * pool, as a blocking handler, with the same results or NULL. The caller must not use the job
+ * afterwards. */
 void job_continue(struct job *job, job_answer next);
+/* The blocking form of job_send, which neither resolves a repeat nor logs a failure. The one result
+ * is valid until the next call. Returns NULL if it has failed the job. */
+const hf_results *job_execute(struct job *job, hf_request *request);
 /* Resolves a repeated order command, and logs a failure. For blocking handlers; job_send does this
  * itself. The returned result may point into `result`, and is valid until the next call.
  *
@@ -88,6 +93,11 @@ hf_result job_resolve(struct job *job, const hf_request *request, const hf_resul
 typedef void (*job_stocks)(struct job *job, const hf_stock_list *stocks);
 void job_read(struct job *job, const hf_stock_key *keys, size_t count, job_stocks answer);
 
+/* Reads an order for a check that must not delay the reply, and so gives up early. Passes the order
+ * to `answer`, or NULL if the read has failed or too many are in flight. */
+typedef void (*job_order)(struct job *job, const hf_order *order);
+void job_peek_order(struct job *job, const char *order_id, job_order answer);
+
 /* The client and the call options that a blocking handler must use. The timeout in the options is
  * the time left until the caller's deadline. */
 hf_client *job_client(struct job *job);
@@ -99,6 +109,9 @@ const hf_call_options *job_options(struct job *job);
  * and the lines. An identical call within a day then gets the original result.
  * - Otherwise no request id is set, and a second call counts as a new request. */
 void job_set_request_id(struct job *job, hf_command *command, const char *operation);
+/* For a command on a part of an order. The id depends on the lines even if the call has an
+ * Idempotency-Key, because a caller may use the order number as the key for each product. */
+void job_set_part_request_id(struct job *job, hf_command *command, const char *operation);
 
 /*
  * Applies the call's occurred-at header, if any, to the request. A handler that uses job_send need

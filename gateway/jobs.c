@@ -15,11 +15,14 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/limits.h"
+#include "batch_failure.h"
 #include "caller_cache.h"
+#include "client/private.h"
 #include "daemon/log.h"
 #include "event_time.h"
 #include "expiry/late_call.h"
@@ -34,6 +37,11 @@
 /* How often a read that may fall back is started again. Each attempt but the last ends after
  * LEADER_SILENCE_MS. */
 #define READ_RESTARTS (GATEWAY_CALL_TIMEOUT_MS / LEADER_SILENCE_MS)
+/* The maximum timeout of job_peek_order, and its reads in flight. */
+#define PEEK_MS 500
+#define PEEKS   16
+
+static _Atomic unsigned peeks;
 
 /* One allocation of job_alloc. All of them are freed with the job. */
 struct memory {
@@ -54,6 +62,7 @@ struct job {
     uint64_t deadline_at_ms;                   /* deadline of the call, on uv_hrtime's clock */
     job_answer answer;                         /* the callback that was passed to job_send */
     job_stocks stocks;                         /* the callback that was passed to job_read */
+    job_order order;                           /* the callback that was passed to job_peek_order */
     hf_request request;                        /* the request of job_send, without its lines */
     hf_results *results;                       /* its results */
     hf_result *second_result;                  /* of a payment that was sent again */
@@ -83,6 +92,11 @@ const void *job_input(const struct job *job)
 const struct service_options *job_service_options(const struct job *job)
 {
     return &job->jobs->owner.options;
+}
+
+const char *job_method_name(const struct job *job)
+{
+    return job->method->method->name;
 }
 
 static bool has_only_availability(const struct rpc_call *call)
@@ -168,6 +182,15 @@ static struct hash128 hash_lines(const hf_command *command, struct hash128 hash)
     return hash;
 }
 
+static const char *derived_id(struct job *job, const hf_command *command, const char *prefix,
+                              const char *seed)
+{
+    struct hash128 hash = hash_lines(
+        command, hash128_of_pair(bytes_of_string(seed), bytes_of_string(command->order_id)));
+    return job_text(job, "%s-%016llx%016llx", prefix, (unsigned long long)hash.high,
+                    (unsigned long long)hash.low);
+}
+
 void job_set_request_id(struct job *job, hf_command *command, const char *operation)
 {
     const char *key = job_key(job);
@@ -175,16 +198,21 @@ void job_set_request_id(struct job *job, hf_command *command, const char *operat
     if (key != NULL) {
         command->request_id = key;
     } else if (operation != NULL) {
-        struct hash128 hash =
-            hash_lines(command, hash128_of_pair(bytes_of_string(operation),
-                                                bytes_of_string(command->order_id)));
-        command->request_id = job_text(job, "%s-%016llx%016llx", operation,
-                                       (unsigned long long)hash.high, (unsigned long long)hash.low);
+        command->request_id = derived_id(job, command, operation, operation);
     } else {
         return;
     }
     /* The caller may be retrying, and the time of its first attempt is unknown. */
     command->requested_at_ms = HF_UNDATED;
+}
+
+void job_set_part_request_id(struct job *job, hf_command *command, const char *operation)
+{
+    const char *key = job_key(job);
+    job_set_request_id(job, command, operation);
+    if (key != NULL) {
+        command->request_id = derived_id(job, command, job_text(job, "keyed-%s", operation), key);
+    }
 }
 
 /* ---- completing jobs ---- */
@@ -301,10 +329,10 @@ static void finish(struct job *job)
     }
 }
 
-/* LIMIT_GATEWAY_POOL_CALLS does not apply here, because the command was already executed. */
+/* LIMIT_GATEWAY_POOL_CALLS does not apply here, because the call was already accepted. */
 void job_continue(struct job *job, job_answer next)
 {
-    assert(!job->is_blocking && job->results != NULL);
+    assert(!job->is_blocking);
     job->next_step = next;
     queue_for_loop(job);
 }
@@ -492,6 +520,46 @@ void job_send(struct job *job, const hf_request *request, job_answer answer)
     int refusal = hf_submit_requests(job->client, &copy, 1, job_options(job), on_results, job);
     if (refusal != 0) {
         job_refuse(job, (hf_verdict)refusal, hf_last_error());
+    }
+}
+
+const hf_results *job_execute(struct job *job, hf_request *request)
+{
+    if (!job_apply_occurred_at(job, request)) {
+        return NULL;
+    }
+    hf_free(job->results);
+    hf_verdict verdict =
+        hf_execute_requests(job_client(job), request, 1, job_options(job), &job->results);
+    if (job->results->count == 0) {
+        job_refuse(job, verdict, batch_failure_message(job->results));
+        return NULL;
+    }
+    job_log_warnings(job, job->results);
+    return job->results;
+}
+
+static void on_order(void *user, hf_order *order)
+{
+    struct job *job = user;
+    peeks--;
+    job->order(job, order != NULL && order->verdict == HF_OK ? order : NULL);
+    hf_free(order);
+}
+
+void job_peek_order(struct job *job, const char *order_id, job_order answer)
+{
+    hf_call_options options = *job_options(job);
+    options.timeout_ms = MIN(options.timeout_ms / 2 + 1, PEEK_MS);
+    job->order = answer;
+    const bool is_busy = ++peeks > PEEKS;
+    if (job->is_blocking && !is_busy) {
+        hf_order *order;
+        (void)!hf_get_order(job->client, order_id, &options, &order);
+        on_order(job, order);
+    } else if (is_busy ||
+               client_submit_get_order(job->client, order_id, &options, on_order, job) != 0) {
+        on_order(job, NULL);
     }
 }
 

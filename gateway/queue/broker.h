@@ -82,6 +82,12 @@ struct broker_topology {
     /* Required with on_deleted. Called if a queue ends before the committed offset, so messages
      * may be skipped. */
     void (*on_shortened)(void *context, const char *topic);
+    /* Optional. RocketMQ then writes the group's marker to brokers that are added, and calls this
+     * if it cannot. */
+    void (*on_unmarked)(void *context, const char *message);
+    /* Optional. The exchange to which the results of these events are published. On Kafka, earlier
+     * results tell lost offsets from a first start. */
+    const char *results_exchange;
     /* Required with on_shortened. Returns for how long after its execution an event is still
      * recognized as a duplicate. */
     int64_t (*duplicate_window_ms)(void *context);
@@ -134,6 +140,7 @@ struct broker_message {
      * ce-id; "" or NULL if there are none. They count only for an event without any other id. */
     char *fallback_id;
     char *fallback_sender;
+    bool is_reread; /* its offset was acknowledged before the queue was shortened */
 };
 
 void broker_message_free(struct broker_message *message);

@@ -1,7 +1,13 @@
 /* delivery.c - see delivery.h. */
 #include "delivery.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
+
+#include "base/hash.h"
+#include "event_lines.h"
 
 struct delivery *delivery_new(struct broker_message *message, const struct event_rows *rows)
 {
@@ -13,8 +19,59 @@ struct delivery *delivery_new(struct broker_message *message, const struct event
     delivery->message = message;
     if (!event_read(&delivery->event, rows, &source, buffer_bytes(&message->body), &why)) {
         delivery->dead_letter_reason = memory_strdup(why.text);
+        return delivery;
     }
+    const struct event_row *row = delivery->event.row;
+    delivery->has_lines = (event_action_is_payment(row->action) ||
+                           (row->action->kind == HF_CANCEL && !row->ignore_lines)) &&
+                          event_lines_exist(&delivery->event);
     return delivery;
+}
+
+struct stage_id delivery_stage_id(const struct delivery *delivery, enum delivery_stage stage)
+{
+    const struct hash128 hash = hash128_of(bytes_of_string(delivery->event.request_id));
+    struct stage_id id;
+    snprintf(id.text, sizeof id.text, "%s:%016" PRIx64 "%016" PRIx64,
+             stage == STAGE_ORDER_FOUND ? "waited" : "late", hash.high, hash.low);
+    return id;
+}
+
+hf_request delivery_request(struct delivery *delivery)
+{
+    hf_request request = delivery->event.request;
+    bool is_hashed = bytes_begin_with(bytes_of_string(request.command.request_id),
+                                      BYTES_LITERAL(EVENT_HASHED_ID));
+    if (delivery->stage != STAGE_FIRST) {
+        delivery->stage_id = delivery_stage_id(delivery, delivery->stage);
+        request.command.request_id = delivery->stage_id.text;
+        is_hashed = true;
+    }
+    /* A node takes the hashed id of an undated return for one from content, and keeps it for only a
+     * day. */
+    if (request.command.kind == HF_RETURN_ORDER && delivery->event.has_own_id && is_hashed) {
+        request.command.requested_at_ms = 0;
+    }
+    return request;
+}
+
+void delivery_set_order(struct delivery *delivery, hf_order *order)
+{
+    struct comparison *comparison = &delivery->comparison;
+    hf_free(comparison->read);
+    free(comparison->lines);
+    free(comparison->listed.items);
+    *comparison = (struct comparison){.read = order};
+    if (order != NULL) {
+        comparison->order = *order;
+    }
+}
+
+bool delivery_hold_is_ending(const struct delivery *delivery)
+{
+    struct timespec now;
+    return delivery->hold_ends_unix_ms != 0 && clock_gettime(CLOCK_REALTIME, &now) == 0 &&
+           (int64_t)now.tv_sec * 1000 >= delivery->hold_ends_unix_ms;
 }
 
 void deliveries_push(struct deliveries *queue, struct delivery *delivery)
@@ -43,6 +100,7 @@ void deliveries_clear(struct deliveries *queue)
         broker_message_free(delivery->message);
         event_free(&delivery->event);
         outgoing_free(&delivery->result);
+        delivery_set_order(delivery, NULL);
         free(delivery->missing.lines);
         free(delivery->dead_letter_reason);
         free(delivery);

@@ -22,22 +22,6 @@
 #include "event_json.h"
 #include "event_time.h"
 
-#define MAX_NAMES 8
-
-/* The default JSON keys for each field, in order of preference. */
-static const char *const default_names[EVENT_FIELDS][MAX_NAMES] = {
-    [EVENT_ORDER] = {"order_id", "order_sn", "order_no", "order_number", "lock_key"},
-    [EVENT_LINES] = {"items", "lines", "order_items", "goods_info", "skus", "products", "goods",
-                     "detail"},
-    [EVENT_SKU] = {"sku_id", "sku", "product_id", "goods_id", "goods"},
-    [EVENT_QUANTITY] = {"quantity", "num", "count", "qty"},
-    [EVENT_WAREHOUSE] = {"warehouse_id", "warehouse"},
-    [EVENT_ID] = {"event_id", "message_id"},
-    [EVENT_TIME] = {"occurred_at", "as_of"},
-    [EVENT_CONDITION] = {"condition"},
-    [EVENT_FROM] = {"from_condition"},
-    [EVENT_DESTINATION] = {"destination"},
-};
 static const char *const event_names[] = {"event", "event_type", "event_name", "type"};
 static const char *const data_names[] = {"data", "payload"};
 
@@ -63,7 +47,7 @@ static json_t *find_own_field(const struct event *event, const json_t *object,
 {
     const char *configured = event->row->fields[which];
     return configured != NULL ? find_member(object, &configured, 1)
-                              : find_member(object, default_names[which], MAX_NAMES);
+                              : find_member(object, event_default_keys[which], EVENT_MAX_KEYS);
 }
 
 /* Finds a field of a line or of the event. A field of the event may also be in its envelope, or in
@@ -82,7 +66,7 @@ static const json_t *find_field(const struct event *event, const json_t *object,
 static const char *name_of(const struct event *event, enum event_field which)
 {
     const char *configured = event->row->fields[which];
-    return configured != NULL ? configured : default_names[which][0];
+    return configured != NULL ? configured : event_default_keys[which][0];
 }
 
 /* Returns an id as a string. An integer is converted to decimal. Returns "" if the value is missing
@@ -257,11 +241,6 @@ static bool parse_lines(struct event *event, const json_t *data, struct error *e
     return true;
 }
 
-static int compare_skus(const void *a, const void *b)
-{
-    return strcmp(((const hf_line *)a)->sku, ((const hf_line *)b)->sku);
-}
-
 /* Like find_field, but prefers the key that `like` maps to the default keys. */
 static const json_t *find_field_like(const struct event *event, const struct event_row *like,
                                      const json_t *object, enum event_field which)
@@ -291,7 +270,7 @@ static const json_t *find_listed_quantity(const struct event *event, const struc
 
 /* The action does not need these lines, so an entry without a SKU, such as a fee, is skipped and
  * does not make the event unreadable. */
-struct event_lines event_list_lines(struct event *event, const struct event_row *like)
+struct listed_lines event_list_lines(struct event *event, const struct event_row *like)
 {
     const json_t *list = find_field_like(event, like, event->data, EVENT_LINES);
     size_t entries = json_is_array(list) ? json_array_size(list) : 1;
@@ -309,19 +288,7 @@ struct event_lines event_list_lines(struct event *event, const struct event_row 
             lines[count++] = line;
         }
     }
-    qsort(lines, count, sizeof *lines, compare_skus);
-    struct event_lines listed = {.items = lines};
-    for (size_t i = 0; i < count; i++) {
-        hf_line *last = listed.count > 0 ? &lines[listed.count - 1] : NULL;
-        if (last == NULL || compare_skus(last, &lines[i]) != 0) {
-            lines[listed.count++] = lines[i];
-        } else if (last->quantity == 0 || lines[i].quantity == 0) {
-            last->quantity = 0;
-        } else if (last->quantity <= LIMIT_QUANTITY) { /* a larger sum could overflow */
-            last->quantity += lines[i].quantity;
-        }
-    }
-    return listed;
+    return (struct listed_lines){lines, count};
 }
 
 /* ---- lots ---- */
@@ -550,9 +517,9 @@ static struct hash128 hash_lines(const struct event *event)
     return hash;
 }
 
-/* Sets the request id, such as "OrderCreated:order-17" or "inventory_lock:order-17:EVENT_ID". An id
- * that is too long is replaced by its hash. */
-static void set_request_id(struct event *event, const char *event_id, int64_t time_ms)
+/* Returns a request id such as "OrderCreated:order-17" or "inventory_lock:order-17:EVENT_ID". An id
+ * that is too long is replaced by its hash. The caller frees the result. */
+static char *make_request_id(const struct event *event, const char *event_id, int64_t time_ms)
 {
     const hf_request *request = &event->request;
     struct buffer id = {0};
@@ -573,10 +540,15 @@ static void set_request_id(struct event *event, const char *event_id, int64_t ti
     if (id.len > LIMIT_ID_BYTES) {
         struct hash128 hash = hash128_of(buffer_bytes(&id));
         buffer_clear(&id);
-        buffer_printf(&id, "event:%016" PRIx64 "%016" PRIx64, hash.high, hash.low);
+        buffer_printf(&id, EVENT_HASHED_ID "%016" PRIx64 "%016" PRIx64, hash.high, hash.low);
     }
     buffer_append(&id, "", 1);
-    event->request_id = (char *)id.data;
+    return (char *)id.data;
+}
+
+static void set_request_id(struct event *event, const char *event_id, int64_t time_ms)
+{
+    event->request_id = make_request_id(event, event_id, time_ms);
     event->request.command.request_id = event->request_id;
     event->request.command.requested_at_ms = HF_UNDATED;
 }
@@ -643,25 +615,7 @@ static bool parse_subject(struct event *event, const json_t *data, struct error 
     if (*event->subject == '\0') {
         return error_set(error, "the event has no %s", name_of(event, EVENT_ORDER));
     }
-    if ((action->kind == HF_CANCEL && !event->row->ignore_lines) || event->row->wait_for_lines) {
-        event->listed = event_list_lines(event, NULL);
-    }
     return !action->has_lines || parse_lines(event, data, error);
-}
-
-/* Returns the first id that is set: in the event, in its envelope, or in the message's metadata. A
- * member named "id" counts only in an envelope. Returns "" if there is no id. */
-static const char *find_event_id(struct event *event, const struct event_source *source,
-                                 const json_t *root, const json_t *data)
-{
-    const char *id = id_text(event, find_field(event, data, EVENT_ID));
-    if (*id == '\0') {
-        id = id_text(event, find_field(event, root, EVENT_ID));
-    }
-    if (*id == '\0' && root != data) {
-        id = id_text(event, json_object_get(root, "id"));
-    }
-    return *id != '\0' ? id : source->id;
 }
 
 static bool is_set_text(const char *text)
@@ -669,38 +623,79 @@ static bool is_set_text(const char *text)
     return text != NULL && *text != '\0';
 }
 
-/* Sets *id to what identifies the event, or to "". With source=, that includes the sender. */
+struct identity {
+    const char *id;            /* "" if the event has none */
+    const char *header_sender; /* the source in the message's headers; may be NULL */
+    const char *cloud_source;  /* set if `id` is the id of a CloudEvent; may be NULL */
+};
+
+/* Finds the first id that is set: in the event, in its envelope, or in the message's metadata. A
+ * member named "id" counts only in an envelope. */
+static struct identity find_identity(struct event *event, const struct event_source *source)
+{
+    const json_t *root = event->root;
+    struct identity found = {.id = id_text(event, find_field(event, event->data, EVENT_ID)),
+                             .header_sender = source->sender};
+    if (*found.id == '\0') {
+        found.id = id_text(event, find_field(event, root, EVENT_ID));
+    }
+    if (*found.id == '\0' && root != event->data) {
+        found.id = id_text(event, json_object_get(root, "id"));
+    }
+    if (*found.id != '\0') {
+        if (json_object_get(root, "specversion") != NULL &&
+            strcmp(found.id, id_text(event, json_object_get(root, "id"))) == 0) {
+            found.cloud_source = json_string_value(json_object_get(root, "source"));
+        } else if (strcmp(found.id, source->id) == 0) {
+            found.cloud_source = source->sender;
+        }
+    } else if (*source->id != '\0' || !is_set_text(source->fallback_id)) {
+        found.id = source->id;
+        found.cloud_source = *source->id != '\0' ? source->sender : NULL;
+    } else {
+        found.id = source->fallback_id;
+        found.header_sender =
+            is_set_text(source->fallback_sender) ? source->fallback_sender : source->sender;
+        found.cloud_source = found.header_sender;
+    }
+    return found;
+}
+
+/* Returns the sender under the key of source=, or "". The envelope and the header come first,
+ * because the data may use the key for something else. */
+static const char *find_mapped_sender(struct event *event, const char *header_sender)
+{
+    const char *sender = event->root != event->data
+                             ? id_text(event, find_own_field(event, event->root, EVENT_SOURCE))
+                             : "";
+    sender = *sender != '\0' ? sender : header_sender;
+    return is_set_text(sender) ? sender
+                               : id_text(event, find_own_field(event, event->data, EVENT_SOURCE));
+}
+
+/* Sets *id to what identifies the event, or to "". That includes the sender of a CloudEvent, or the
+ * one that source= names. */
 static bool parse_identity(struct event *event, const struct event_source *source, const char **id,
                            struct error *error)
 {
-    *id = find_event_id(event, source, event->root, event->data);
-    const char *header_sender = source->sender;
-    if (**id == '\0' && is_set_text(source->fallback_id)) {
-        *id = source->fallback_id;
-        header_sender =
-            is_set_text(source->fallback_sender) ? source->fallback_sender : header_sender;
-    }
-    if (**id == '\0' && event->row->action->may_repeat) {
+    const struct event_action *action = event->row->action;
+    const struct identity found = find_identity(event, source);
+    *id = found.id;
+    if (**id == '\0' && action->may_repeat) {
         if (!lift_from_lines(event, EVENT_ID, error)) {
             return false;
         }
         *id = id_text(event, event->lifted[EVENT_ID]);
     }
-    if (**id == '\0' || event->row->fields[EVENT_SOURCE] == NULL ||
-        !event->row->action->may_repeat) {
+    if (**id == '\0' || !action->may_repeat) {
         return true;
     }
-    /* The envelope and the header come first, because the data may use the key for something else.
-     */
-    const char *sender = event->root != event->data
-                             ? id_text(event, find_own_field(event, event->root, EVENT_SOURCE))
-                             : "";
-    sender = *sender != '\0' ? sender : header_sender;
+    event->has_own_id = true;
+    const bool is_mapped = event->row->fields[EVENT_SOURCE] != NULL;
+    const char *sender =
+        is_mapped ? find_mapped_sender(event, found.header_sender) : found.cloud_source;
     if (!is_set_text(sender)) {
-        sender = id_text(event, find_own_field(event, event->data, EVENT_SOURCE));
-    }
-    if (*sender == '\0') {
-        return error_set(error, "the event has no %s", name_of(event, EVENT_SOURCE));
+        return !is_mapped || error_set(error, "the event has no %s", name_of(event, EVENT_SOURCE));
     }
     /* The length keeps the pairs ("a:b", "c") and ("a", "b:c") apart. */
     json_t *pair = json_sprintf("%zu:%s:%s", strlen(sender), sender, *id);
@@ -708,8 +703,24 @@ static bool parse_identity(struct event *event, const struct event_source *sourc
         return error_set(error, "the event's source or id is not valid UTF-8");
     }
     json_array_append_new(event->owned_json, pair);
+    /* The order itself shows a duplicate of a hold, and 0.8.1 had no action `ship`. */
+    if (!is_mapped && action->kind != HF_RESERVE && action->kind != HF_DEDUCT) {
+        event->sourceless_id = make_request_id(event, *id, 0);
+    }
     *id = json_string_value(pair);
     return true;
+}
+
+void event_choose_id(struct event *event, bool is_sourceless)
+{
+    if (is_sourceless) {
+        free(event->request_id);
+        event->request_id = event->sourceless_id;
+        event->request.command.request_id = event->request_id;
+    } else {
+        free(event->sourceless_id);
+    }
+    event->sourceless_id = NULL;
 }
 
 static bool build_request(struct event *event, const struct event_source *source,
@@ -787,7 +798,7 @@ void event_free(struct event *event)
 {
     json_decref(event->owned_json);
     free(event->lines);
-    free(event->listed.items);
+    free(event->sourceless_id);
     free(event->lots);
     free(event->request_id);
     *event = (struct event){0};

@@ -11,6 +11,7 @@
 #include <jansson.h>
 
 #include "event_rows.h"
+#include "listed_lines.h"
 
 /* The metadata of a message. */
 struct event_source {
@@ -22,13 +23,7 @@ struct event_source {
     const char *fallback_sender;
 };
 
-/* The lines of a cancellation or a payment. They are not part of the request, but are compared with
- * the order (listed_lines.h). Each SKU occurs once, in sorted order. A quantity is 0 if the event
- * does not state it. */
-struct event_lines {
-    hf_line *items;
-    size_t count;
-};
+#define EVENT_HASHED_ID "event:" /* the prefix of a request id that was too long */
 
 struct event {
     const struct event_rows *rows;
@@ -40,9 +35,12 @@ struct event {
     const json_t *data;                 /* the event within its envelope, or `root` */
     const json_t *lifted[EVENT_FIELDS]; /* fields of the event that were found in its lines */
     hf_line *lines;
-    struct event_lines listed; /* empty unless they are compared before the event is executed */
     hf_named_lot *lots;
     char *request_id;
+    bool has_own_id; /* the request id comes from the event's id, and not from its content */
+    /* The request id of a CloudEvent without its source, or NULL. The ledger may have stored the
+     * event under it, because releases up to 0.8.1 ignored the source. */
+    char *sourceless_id;
 };
 
 /* Parses a message into `event`. Returns false and sets `error` if the message is unreadable. In
@@ -50,9 +48,11 @@ struct event {
 bool event_read(struct event *event, const struct event_rows *rows,
                 const struct event_source *source, struct bytes body, struct error *error);
 void event_free(struct event *event);
+/* Keeps either request_id or sourceless_id as the event's request id, and frees the other. */
+void event_choose_id(struct event *event, bool is_sourceless);
 
 /* Reads the lines with the keys of the event's row. If `like` is not NULL, that row supplies the
- * keys which the event's row does not map. The caller frees `items`. */
-struct event_lines event_list_lines(struct event *event, const struct event_row *like);
+ * keys which the event's row does not map. The lines are not merged. The caller frees `items`. */
+struct listed_lines event_list_lines(struct event *event, const struct event_row *like);
 
 #endif

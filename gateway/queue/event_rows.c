@@ -29,6 +29,7 @@ static const struct event_action actions[] = {
      .time = TIME_IF_MAPPED},
     {"deduct", HF_DEDUCT, false, false, "StockDeducted", "StockDeductFailed",
      .time = TIME_IF_MAPPED},
+    {"ship", HF_DEDUCT, true, true, "StockDeducted", "StockDeductFailed", .time = TIME_OPTIONAL},
     {"release", HF_RELEASE, true, true, "StockReleased", "StockReleaseFailed",
      .time = TIME_IF_MAPPED},
     {"give-back", HF_RELEASE, false, false, "StockReleased", NULL, .time = TIME_IF_MAPPED},
@@ -61,6 +62,20 @@ static const char *const field_names[EVENT_FIELDS] = {
     "expires", "lots",      "orders-until", "damaged",     "inspection",
 };
 
+const char *const event_default_keys[EVENT_FIELDS][EVENT_MAX_KEYS] = {
+    [EVENT_ORDER] = {"order_id", "order_sn", "order_no", "order_number", "lock_key"},
+    [EVENT_LINES] = {"items", "lines", "order_items", "goods_info", "skus", "products", "goods",
+                     "detail"},
+    [EVENT_SKU] = {"sku_id", "sku", "product_id", "goods_id", "goods"},
+    [EVENT_QUANTITY] = {"quantity", "num", "count", "qty"},
+    [EVENT_WAREHOUSE] = {"warehouse_id", "warehouse"},
+    [EVENT_ID] = {"event_id", "message_id"},
+    [EVENT_TIME] = {"occurred_at", "as_of"},
+    [EVENT_CONDITION] = {"condition"},
+    [EVENT_FROM] = {"from_condition"},
+    [EVENT_DESTINATION] = {"destination"},
+};
+
 /* ---- names ---- */
 
 static const char *skip_separators(const char *text)
@@ -77,6 +92,24 @@ bool event_names_equal(const char *a, const char *b)
         b = skip_separators(b + 1);
     }
     return *a == '\0' && *b == '\0';
+}
+
+bool event_key_lists_goods(struct bytes key)
+{
+    char name[LIMIT_ID_BYTES + 1];
+    if (key.len == 0 || key.len >= sizeof name) {
+        return false;
+    }
+    memcpy(name, key.data, key.len);
+    name[key.len] = '\0';
+    for (size_t field = EVENT_LINES; field <= EVENT_QUANTITY; field++) {
+        for (size_t i = 0; i < EVENT_MAX_KEYS && event_default_keys[field][i] != NULL; i++) {
+            if (event_names_equal(name, event_default_keys[field][i])) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 static struct event_row *find_name(const struct event_rows *rows, const char *name)
@@ -172,6 +205,7 @@ static void set_action(struct event_row *row, const char *action)
     row->unless_paid =
         row->action == find_action("give-back") && (event_names_equal(row->name, "order_timeout") ||
                                                     event_names_equal(row->name, "order_reback"));
+    row->wait_for_lines = row->action != NULL && event_action_is_payment(row->action);
 }
 
 static void put_defaults(struct event_rows *rows)
@@ -220,8 +254,8 @@ static bool parse_force(struct event_row *row, const char *value, struct error *
     hf_command_kind kind = row->action->kind;
     if (kind != HF_DEDUCT_NOW && kind != HF_DEDUCT && kind != HF_ADJUST_STOCK &&
         kind != HF_MARK_STOCK && !row->action->confirms) {
-        return error_set(error, "force applies only to the actions sell, deduct, hold-paid, adjust "
-                                "and mark");
+        return error_set(error, "force applies only to the actions sell, deduct, ship, hold-paid, "
+                                "adjust and mark");
     }
     row->force = strcmp(value, "yes") == 0;
     return row->force || strcmp(value, "no") == 0 ||

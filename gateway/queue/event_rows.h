@@ -31,7 +31,7 @@ struct event_action {
 
 static inline bool event_action_is_payment(const struct event_action *action)
 {
-    return action->kind == HF_DEDUCT || action->kind == HF_CONFIRM;
+    return (action->kind == HF_DEDUCT && !action->has_lines) || action->kind == HF_CONFIRM;
 }
 
 static inline bool event_action_creates_order(const struct event_action *action)
@@ -52,8 +52,8 @@ enum event_field {
     EVENT_CONDITION,
     EVENT_FROM,
     EVENT_DESTINATION,
-    /* Has no default key. If it is mapped, an event that is identified by its id must contain it.
-     */
+    /* Defaults to the source of a CloudEvent. If it is mapped, an event that is identified by its
+     * id must contain it. */
     EVENT_SOURCE,
     /* These three have no default keys, and are optional in an event, because not every SKU has
      * lots. */
@@ -67,6 +67,13 @@ enum event_field {
     EVENT_INSPECTION,
     EVENT_FIELDS
 };
+
+/* The default JSON keys for each field, in order of preference. Unused entries are NULL. */
+#define EVENT_MAX_KEYS 8
+extern const char *const event_default_keys[EVENT_FIELDS][EVENT_MAX_KEYS];
+
+/* Returns true if `key` is a default key for the lines, a SKU or a quantity. */
+bool event_key_lists_goods(struct bytes key);
 
 struct event_row {
     char *name;
@@ -85,7 +92,7 @@ struct event_row {
     bool ignore_lines; /* action `cancel`: do not compare the lines with the order */
     /* Actions `deduct` and `confirm` */
     bool reacquire;      /* take the units of an expired hold, if no order service decides */
-    bool wait_for_lines; /* wait until the order has every SKU that the event lists */
+    bool wait_for_lines; /* wait for the listed stock levels, and report lines that differ */
     /* Action `set`: the kinds of units that the event's quantity does not include */
     bool net_of_confirmed;
     bool net_of_backordered;

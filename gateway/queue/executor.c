@@ -1,18 +1,15 @@
 /* executor.c - see executor.h. */
-#include "executor.h"
+#include "executor_parts.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 
-#include "base/hash.h"
 #include "batch_failure.h"
 #include "daemon/log.h"
 #include "expiry/late_payment.h"
 #include "failure_log.h"
 #include "operation_log.h"
 #include "order_repeats.h"
-#include "order_scope.h"
+#include "partly_shipped.h"
 
 /* A longer time between two runs is an outage, in which the missing event could not arrive. */
 #define MAX_CLOCK_STEP_MS 1000
@@ -20,19 +17,6 @@
 #define LOOKUPS_PER_POLL 100
 /* Time for a late check's pauses and calls to the ledger. */
 #define LATE_CHECK_MARGIN_MS 2000
-
-static const hf_call_options call_options = {.timeout_ms = EVENT_CALL_TIMEOUT_MS};
-
-/* Pauses before a request is retried. Returns false if the gateway is stopping. */
-static bool wait_for_cluster(struct executor *executor, const char *why)
-{
-    if (!executor->logged_outage) {
-        log_warning("events wait for the cluster", LOG_TEXT("message", why));
-    }
-    executor->logged_outage = true;
-    worker_pause(executor->worker, BROKER_POLL_MS);
-    return !worker_is_stopping(executor->worker);
-}
 
 static bool creates_order(const struct delivery *delivery)
 {
@@ -49,55 +33,27 @@ static bool needs_order(const struct delivery *delivery)
            (command->kind == HF_RELEASE && command->line_count > 0);
 }
 
-static hf_request request_of(struct delivery *delivery)
-{
-    hf_request request = delivery->event.request;
-    if (delivery->stage != STAGE_FIRST) {
-        struct hash128 hash = hash128_of(bytes_of_string(request.command.request_id));
-        snprintf(delivery->stage_id, sizeof delivery->stage_id, "%s:%016" PRIx64 "%016" PRIx64,
-                 delivery->stage == STAGE_ORDER_FOUND ? "waited" : "late", hash.high, hash.low);
-        request.command.request_id = delivery->stage_id;
-    }
-    return request;
-}
-
 static void begin_wait(struct executor *executor, struct delivery *delivery)
 {
     if (!delivery->has_waited) {
         delivery->has_waited = true;
         delivery->wait_ends_ms = executor->clock_ms + executor->worker->options->wait_ms;
     }
+    delivery_set_order(delivery, NULL);
     waiting_add(&executor->waiting, delivery, executor->clock_ms);
 }
 
-/* ---- reading orders ---- */
-
-/* Reads an order, and retries until the cluster answers. The verdict is HF_OK, HF_ORDER_NOT_FOUND,
- * HF_DENIED for an order outside the token's scope, or HF_INVALID_ARGUMENT for an invalid id.
- * Returns NULL if it was interrupted. */
-static hf_order *read_order(struct executor *executor, const char *order_id)
+/* Reads the order of an event that is not in a batch, or whose batch has been executed. Returns
+ * false if it was interrupted. */
+static bool check_early_again(struct executor *executor, struct delivery *delivery, bool *is_early)
 {
-    bool ok = true;
-    while (ok && executor->keep_alive(executor->context)) {
-        hf_order *order;
-        hf_verdict verdict =
-            hf_get_order(executor->worker->client, order_id, &call_options, &order);
-        if (verdict > 0 || verdict == HF_INVALID_ARGUMENT ||
-            (verdict == HF_DENIED &&
-             order_is_out_of_scope(executor->worker->client, &call_options, order_id))) {
-            return order;
-        }
-        ok = wait_for_cluster(executor, order->message);
-        hf_free(order);
+    hf_order *order = executor_read_order(executor, delivery->event.subject);
+    if (order == NULL) {
+        return false;
     }
-    return NULL;
-}
-
-/* Returns false if the event would fail, or do too little, only because it came early. */
-static bool is_ready_for(const struct event *event, const hf_order *order)
-{
-    return order->verdict == HF_OK ? !listed_lines_may_follow(event, order)
-                                   : order->verdict != HF_ORDER_NOT_FOUND;
+    delivery_set_order(delivery, order);
+    comparison_begin(NULL, delivery);
+    return comparison_check_early(executor, delivery, is_early);
 }
 
 /* ---- results ---- */
@@ -111,16 +67,6 @@ static struct delivery *take(struct executor *executor, size_t at)
     return delivery;
 }
 
-static void report_mismatch(struct executor *executor, const struct event *event,
-                            const hf_failed_line *first, const char *message)
-{
-    worker_count(executor->worker, (struct worker_counts){.mismatched = 1});
-    log_warning("lines differ", LOG_TEXT("cause", event->row->name),
-                LOG_TEXT("order", event->subject), LOG_TEXT("message", message),
-                LOG_NUMBER("listed", first->requested), LOG_NUMBER("in_order", first->available),
-                LOG_TEXT("sku", first->sku));
-}
-
 /* Takes ownership of the delivery. */
 static void finish(struct executor *executor, struct delivery *delivery,
                    struct event_outcome outcome)
@@ -128,10 +74,6 @@ static void finish(struct executor *executor, struct delivery *delivery,
     const struct queue_options *options = executor->worker->options;
     const struct event *event = &delivery->event;
     outcome.missing = delivery->missing;
-    if (outcome.result.verdict == HF_OK && outcome.missing.count > 0) {
-        report_mismatch(executor, event, outcome.missing.lines,
-                        "the payment lists units that the order does not have");
-    }
     failure_log(event->row->name, &event->request.command, &outcome.result);
     if (options->log_operations) {
         operation_log_event(event->row->name, &event->request.command, &outcome.result);
@@ -148,8 +90,9 @@ static bool resolve_repeat(struct executor *executor, const hf_command *command,
         return true;
     }
     while (executor->keep_alive(executor->context)) {
-        *result = order_repeat_resolve(executor->worker->client, &call_options, command, &original);
-        if (result->verdict > 0 || !wait_for_cluster(executor, "cannot read an order")) {
+        *result = order_repeat_resolve(executor->worker->client, &executor_call_options, command,
+                                       &original);
+        if (result->verdict > 0 || !executor_wait_for_cluster(executor, "cannot read an order")) {
             return result->verdict > 0;
         }
     }
@@ -168,22 +111,42 @@ static bool came_early(const struct delivery *delivery, const hf_result *result)
             delivery->event.request.command.kind == HF_RELEASE);
 }
 
+/* The shop has received this failure before, and may have sent the event again under a new id. So
+ * the event must not succeed now, unless it did then. */
+static bool handle_reread_refusal(struct executor *executor, size_t at, hf_result result)
+{
+    struct delivery *delivery = executor->batch[at];
+    bool is_booked = false;
+    if (!executor_find_second_attempt(executor, delivery, &is_booked)) {
+        return false;
+    }
+    if (is_booked) {
+        delivery->stage = STAGE_ORDER_FOUND;
+        return execute_range(executor, at, 1);
+    }
+    finish(executor, take(executor, at),
+           (struct event_outcome){.result = result, .is_provisional = true});
+    return true;
+}
+
 static bool handle_early_event(struct executor *executor, size_t at, hf_result result)
 {
     struct delivery *delivery = executor->batch[at];
+    if (delivery->message->is_reread && delivery->event.row->action->may_repeat &&
+        result.replayed && !delivery->missed_order) {
+        return handle_reread_refusal(executor, at, result);
+    }
     delivery->missed_order = true;
     if (!delivery->has_waited) {
         begin_wait(executor, take(executor, at));
         return true;
     }
-    hf_order *order = read_order(executor, delivery->event.subject);
-    if (order == NULL) {
+    bool is_early;
+    if (!check_early_again(executor, delivery, &is_early)) {
         return false;
     }
-    bool is_ready = is_ready_for(&delivery->event, order);
-    bool exists = order->verdict == HF_OK;
-    hf_free(order);
-    if (is_ready) {
+    bool exists = delivery->comparison.order.verdict == HF_OK;
+    if (!is_early) {
         delivery->stage = STAGE_ORDER_FOUND;
         return execute_range(executor, at, 1);
     }
@@ -209,11 +172,11 @@ static bool handle_early_event(struct executor *executor, size_t at, hf_result r
 static hf_order *reacquire(struct executor *executor, hf_order *order, struct error *why)
 {
     bool ok = true;
-    while (ok &&
-           late_payment_reacquire(executor->worker->client, &call_options, order, true, why) < 0) {
-        ok = wait_for_cluster(executor, why->text) && executor->keep_alive(executor->context);
+    while (ok && late_payment_reacquire(executor->worker->client, &executor_call_options, order,
+                                        true, why) < 0) {
+        ok = executor_may_retry(executor, why->text);
     }
-    hf_order *afterwards = ok ? read_order(executor, order->order_id) : NULL;
+    hf_order *afterwards = ok ? executor_read_order(executor, order->order_id) : NULL;
     hf_free(order);
     return afterwards;
 }
@@ -245,7 +208,7 @@ static bool handle_late_payment(struct executor *executor, size_t at, hf_result 
     error_set(&why, "%s came after the expiry, and %s", event->row->name,
               has_order_service ? "the late check did not restore the order"
                                 : "there is neither an order service nor reacquire=yes");
-    hf_order *order = read_order(executor, event->subject);
+    hf_order *order = executor_read_order(executor, event->subject);
     if (order != NULL && !has_order_service && event->row->reacquire &&
         late_payment_is_expired(order)) {
         order = reacquire(executor, order, &why);
@@ -258,6 +221,7 @@ static bool handle_late_payment(struct executor *executor, size_t at, hf_result 
     hf_free(order);
     if (has_moved_on && delivery->stage != STAGE_REACQUIRED) {
         delivery->stage = STAGE_REACQUIRED;
+        delivery_set_order(delivery, NULL);
         return execute_range(executor, at, 1);
     }
     if (!is_reported) {
@@ -268,54 +232,11 @@ static bool handle_late_payment(struct executor *executor, size_t at, hf_result 
     return true;
 }
 
-/* Sets *is_reacquired, and retries until the cluster answers. Returns false if it was interrupted.
- */
-static bool read_reacquisition(struct executor *executor, const hf_order *order,
-                               bool *is_reacquired)
-{
-    while (late_payment_was_reacquired(executor->worker->client, &call_options, order,
-                                       is_reacquired) < 0) {
-        if (!wait_for_cluster(executor, "cannot read the history of an order") ||
-            !executor->keep_alive(executor->context)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* A release after the expiry changes nothing, so a reacquired order also gets units that the shop
- * has removed from it. Reports that if a successful payment does not list them. A late check may
- * have reacquired the order before the payment arrived. Returns false if it was interrupted. */
-static bool report_unpaid_lines(struct executor *executor, struct delivery *delivery)
-{
-    struct event *event = &delivery->event;
-    bool may_be_reacquired = delivery->stage == STAGE_REACQUIRED ||
-                             late_orders_covers(executor->worker->late_orders, event->subject);
-    if (!may_be_reacquired || !listed_lines_exist(event)) {
-        return true;
-    }
-    hf_order *order = read_order(executor, event->subject);
-    if (order == NULL) {
-        return false;
-    }
-    struct line_differences omitted = listed_lines_omitted(event, order);
-    bool is_reacquired = false;
-    bool ok = omitted.count == 0 || read_reacquisition(executor, order, &is_reacquired);
-    if (is_reacquired) {
-        report_mismatch(executor, event, omitted.lines,
-                        "the order was reacquired after its expiry, with units that the payment "
-                        "does not list. Release or return those that were not paid");
-    }
-    free(omitted.lines);
-    hf_free(order);
-    return ok;
-}
-
 /* Reports a payment that a release has overtaken. An order that was confirmed before its release
  * was cancelled after its payment, which is no fault. Returns false if it was interrupted. */
 static bool report_released_order(struct executor *executor, const struct event *event)
 {
-    hf_order *order = read_order(executor, event->subject);
+    hf_order *order = executor_read_order(executor, event->subject);
     if (order == NULL) {
         return false;
     }
@@ -341,9 +262,35 @@ static void note_new_lines(struct executor *executor, const char *order_id)
         return;
     }
     const struct event *event = &order->deliveries.first->event;
-    order->is_ready = event->request.command.kind != HF_RELEASE && event->listed.count == 0;
+    order->is_ready = event->request.command.kind != HF_RELEASE;
     order->since_ms = executor->clock_ms;
     order->checked_ms = executor->clock_ms;
+}
+
+/* The later payments in the batch were compared as if this hold had succeeded. */
+static void forget_refused_lines(struct executor *executor, size_t at)
+{
+    for (size_t i = at + 1; i < executor->batch_size; i++) {
+        struct delivery *later = executor->batch[i];
+        if (later->comparison.lines != NULL &&
+            strcmp(later->event.subject, executor->batch[at]->event.subject) == 0) {
+            delivery_set_order(later, NULL);
+        }
+    }
+}
+
+/* Replaces the refusal with the result of the release. Returns false if it was interrupted. */
+static bool release_rest(struct executor *executor, const struct event *event, hf_result *result)
+{
+    hf_verdict verdict;
+    while ((verdict = partly_shipped_release(executor->worker->client, &executor_call_options,
+                                             event->row->name, &event->request)) < 0) {
+        if (!executor_may_retry(executor, "cannot release the rest of an order")) {
+            return false;
+        }
+    }
+    *result = (hf_result){.verdict = verdict, .message = hf_verdict_text(verdict)};
+    return true;
 }
 
 static bool handle_result(struct executor *executor, size_t at, hf_result result,
@@ -356,6 +303,12 @@ static bool handle_result(struct executor *executor, size_t at, hf_result result
     }
     if (creates_order(delivery) && result.verdict == HF_OK) {
         note_new_lines(executor, event->subject);
+    } else if (creates_order(delivery)) {
+        forget_refused_lines(executor, at);
+    }
+    if (partly_shipped_is_refusal(&event->request.command, &result) &&
+        !release_rest(executor, event, &result)) {
+        return false;
     }
     if (!resolve_repeat(executor, &event->request.command, &result)) {
         return false;
@@ -368,7 +321,7 @@ static bool handle_result(struct executor *executor, size_t at, hf_result result
         return false;
     }
     if (result.verdict == HF_OK && event_action_is_payment(event->row->action) &&
-        !report_unpaid_lines(executor, delivery)) {
+        !comparison_report_payment(executor, delivery)) {
         return false;
     }
     finish(executor, take(executor, at),
@@ -396,38 +349,28 @@ static bool handle_results(struct executor *executor, size_t first, const hf_res
 
 /* ---- batches ---- */
 
-/* A negative verdict is not a decision of the ledger but a client error, such as HF_UNREACHABLE. */
-static bool all_have_verdicts(const hf_results *results)
-{
-    for (size_t i = 0; i < results->count; i++) {
-        if (results->items[i].verdict < 0) {
-            return false;
-        }
-    }
-    return results->count > 0;
-}
-
 static hf_verdict send_range(struct executor *executor, size_t first, size_t count,
                              hf_results **results)
 {
     hf_client *client = executor->worker->client;
     hf_request *requests = executor->requests;
     for (size_t i = 0; i < count; i++) {
-        requests[i] = request_of(executor->batch[first + i]);
+        requests[i] = delivery_request(executor->batch[first + i]);
     }
-    hf_verdict verdict = hf_execute_requests(client, requests, count, &call_options, results);
+    hf_verdict verdict =
+        hf_execute_requests(client, requests, count, &executor_call_options, results);
     if (count == 1 && requests->unless_confirmed &&
         failure_is_unsupported(verdict, batch_failure_message(*results))) {
         /* The flag needs ledger version 5, but the default events must work with every version. */
         hf_free(*results);
         requests->unless_confirmed = false;
-        verdict = hf_execute_requests(client, requests, 1, &call_options, results);
+        verdict = hf_execute_requests(client, requests, 1, &executor_call_options, results);
     }
     return verdict;
 }
 
-/* Executes a part of the batch, and retries until the cluster answers. A node rejects a whole range
- * if it is too large or has one bad request, so a rejected range is executed in halves. */
+/* Executes a part of the batch, and retries until the cluster answers. A rejected range is
+ * executed in halves. */
 static bool execute_range(struct executor *executor, size_t first, size_t count)
 {
     bool is_done = count == 0;
@@ -439,18 +382,18 @@ static bool execute_range(struct executor *executor, size_t first, size_t count)
         hf_results *results;
         hf_verdict verdict = send_range(executor, first, count, &results);
         is_done = true;
-        if ((verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED) && count > 1) {
+        if (batch_is_rejected(verdict) && count > 1) {
             ok = execute_range(executor, first, count / 2) &&
                  execute_range(executor, first + count / 2, count - count / 2);
         } else if (verdict == HF_INVALID_ARGUMENT) {
             executor->batch[first]->dead_letter_reason =
                 memory_strdup(batch_failure_message(results));
             deliveries_push(&executor->finished, take(executor, first));
-        } else if (all_have_verdicts(results)) {
+        } else if (batch_has_verdicts(results)) {
             ok = handle_results(executor, first, results);
         } else {
             is_done = false;
-            ok = wait_for_cluster(executor, batch_failure_message(results));
+            ok = executor_wait_for_cluster(executor, batch_failure_message(results));
         }
         hf_free(results);
     }
@@ -466,25 +409,107 @@ static bool execute_batch(struct executor *executor)
     return true;
 }
 
-/* Returns true if the batch must be executed before this event is considered: it has an event of
- * the same order that may turn out to have to wait, or that may change the lines to compare. */
-static bool depends_on_batch(const struct executor *executor, const struct event *event)
+/* ---- admission to the batch ---- */
+
+static bool is_cancellation(const struct delivery *delivery)
 {
-    for (size_t i = 0; i < executor->batch_size; i++) {
-        const struct delivery *earlier = executor->batch[i];
-        if ((needs_order(earlier) || event->listed.count > 0) &&
-            strcmp(earlier->event.subject, event->subject) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return delivery->event.request.command.kind == HF_CANCEL;
 }
 
-/* Returns false if the cancellation is refused. */
-static bool check_cancellation(struct executor *executor, struct delivery *delivery,
-                               const hf_order *order)
+/* Returns true if the event is queued behind the waiting events of its order. */
+static bool waits_its_turn(const struct executor *executor, const struct delivery *delivery)
 {
-    struct line_differences omitted = listed_lines_omitted(&delivery->event, order);
+    const char *order_id = delivery->event.request.command.order_id;
+    return order_id != NULL && !creates_order(delivery) &&
+           waiting_find(&executor->waiting, order_id) != NULL;
+}
+
+/* Returns true if `earlier` must be executed before `later` is considered: it may turn out to have
+ * to wait, need a second command, or change the lines to compare. */
+static bool depends_on(const struct delivery *later, const struct delivery *earlier)
+{
+    const bool may_depend = needs_order(earlier) ||
+                            (is_cancellation(earlier) && needs_order(later)) ||
+                            (is_cancellation(later) && later->has_lines);
+    return may_depend && strcmp(earlier->event.subject, later->event.subject) == 0;
+}
+
+/* Lists the received events that can share the next batch, and returns their number. *length also
+ * counts those between them that need no command now. */
+static size_t plan_batch(const struct executor *executor, struct delivery **planned, size_t *length)
+{
+    size_t count = 0;
+    *length = 0;
+    for (struct delivery *each = executor->received.first; each != NULL && count < EVENT_BATCH;
+         each = each->next, ++*length) {
+        const hf_command *command = &each->event.request.command;
+        if (command->kind == 0 || waits_its_turn(executor, each)) {
+            continue;
+        }
+        for (size_t i = 0; command->order_id != NULL && !creates_order(each) && i < count; i++) {
+            if (depends_on(each, planned[i])) {
+                return count;
+            }
+        }
+        planned[count++] = each;
+    }
+    return count;
+}
+
+static bool is_identified_return(const struct delivery *delivery)
+{
+    return delivery->event.request.command.kind == HF_RETURN_ORDER && delivery->event.has_own_id;
+}
+
+/* Asks the ledger for what the planned events need, for all of them at once. */
+static bool prepare_batch(struct executor *executor, struct delivery **planned, size_t count)
+{
+    struct delivery *selected[EVENT_BATCH];
+    size_t ids = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (planned[i]->event.sourceless_id != NULL) {
+            selected[ids++] = planned[i];
+        }
+    }
+    if (!executor->keep_alive(executor->context) || !executor_choose_ids(executor, selected, ids)) {
+        return false;
+    }
+    size_t reads = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (planned[i]->has_lines || is_cancellation(planned[i]) ||
+            is_identified_return(planned[i])) {
+            selected[reads++] = planned[i];
+        }
+    }
+    return executor_read_orders(executor, selected, reads);
+}
+
+/* The functions that admit an event take it from the front of `received`, and return false if they
+ * were interrupted. */
+
+static bool admit(struct executor *executor)
+{
+    executor->batch[executor->batch_size++] = deliveries_pop(&executor->received);
+    return true;
+}
+
+static bool admit_cancellation(struct executor *executor, struct delivery *delivery)
+{
+    bool is_cancelled = false;
+    while (partly_shipped_was_cancelled(executor->worker->client, &executor_call_options,
+                                        delivery->comparison.read, &is_cancelled) < 0) {
+        if (!executor_may_retry(executor, "cannot read the history of an order")) {
+            return false;
+        }
+    }
+    if (is_cancelled) {
+        const hf_result duplicate = {.verdict = HF_OK, .message = "", .replayed = true};
+        finish(executor, deliveries_pop(&executor->received),
+               (struct event_outcome){.result = duplicate});
+        return true;
+    }
+    comparison_begin(NULL, delivery);
+    struct line_differences omitted = comparison_omitted(delivery);
     if (omitted.count > 0) {
         const hf_result refusal = {
             .verdict = HF_ORDER_CONFLICT,
@@ -493,70 +518,80 @@ static bool check_cancellation(struct executor *executor, struct delivery *deliv
                        "whole order regardless, set ignore-lines=yes in the --events file",
             .failed_lines = omitted.lines,
             .failed_line_count = omitted.count};
-        report_mismatch(executor, &delivery->event, omitted.lines, refusal.message);
-        finish(executor, delivery,
+        comparison_report(executor, &delivery->event, omitted.lines, refusal.message);
+        finish(executor, deliveries_pop(&executor->received),
                (struct event_outcome){.result = refusal, .is_provisional = true});
     }
     free(omitted.lines);
-    return omitted.count == 0;
+    return omitted.count > 0 || admit(executor);
 }
 
-/* Returns false if the payment waits. */
-static bool check_payment(struct executor *executor, struct delivery *delivery,
-                          const hf_order *order)
+static bool admit_payment(struct executor *executor, struct delivery *delivery)
 {
-    if (!is_ready_for(&delivery->event, order) && !delivery->is_wait_over) {
-        begin_wait(executor, delivery);
+    bool is_early = false;
+    comparison_begin(executor, delivery);
+    if (!delivery->is_wait_over && !comparison_check_early(executor, delivery, &is_early)) {
         return false;
     }
-    if (order->verdict == HF_OK) {
-        free(delivery->missing.lines);
-        delivery->missing = listed_lines_missing(&delivery->event, order);
+    if (is_early) {
+        begin_wait(executor, deliveries_pop(&executor->received));
     }
-    return true;
+    return is_early || admit(executor);
 }
 
-/* Moves the first received event to the batch, unless its lines make it wait or fail. */
-static bool compare_and_admit(struct executor *executor)
+/* The ledger keeps the id of a successful return for longer than a refusal. If the return succeeded
+ * under its second id, the first no longer leads there after a day. */
+static bool admit_return(struct executor *executor, struct delivery *delivery)
 {
-    hf_order *order = read_order(executor, executor->received.first->event.subject);
-    if (order == NULL) {
+    const hf_order *order = delivery->comparison.read;
+    bool has_returns = false;
+    bool is_booked = false;
+    for (size_t i = 0; i < order->line_count; i++) {
+        has_returns = has_returns || order->lines[i].returned > 0;
+    }
+    if (has_returns && !executor_find_second_attempt(executor, delivery, &is_booked)) {
         return false;
     }
-    struct delivery *delivery = deliveries_pop(&executor->received);
-    bool is_admitted = event_action_is_payment(delivery->event.row->action)
-                           ? check_payment(executor, delivery, order)
-                           : check_cancellation(executor, delivery, order);
-    if (is_admitted) {
-        executor->batch[executor->batch_size++] = delivery;
+    if (is_booked) {
+        delivery->stage = STAGE_ORDER_FOUND;
     }
-    hf_free(order);
-    return true;
+    return admit(executor);
+}
+
+static bool admit_first(struct executor *executor)
+{
+    struct delivery *delivery = executor->received.first;
+    if (delivery->event.request.command.kind == 0) { /* unreadable, or its action is "ignore" */
+        deliveries_push(&executor->finished, deliveries_pop(&executor->received));
+        return true;
+    }
+    if (waits_its_turn(executor, delivery)) {
+        begin_wait(executor, deliveries_pop(&executor->received));
+        return true;
+    }
+    if (is_cancellation(delivery)) {
+        return admit_cancellation(executor, delivery);
+    }
+    if (is_identified_return(delivery)) {
+        return admit_return(executor, delivery);
+    }
+    return delivery->has_lines ? admit_payment(executor, delivery) : admit(executor);
 }
 
 static bool execute_received(struct executor *executor)
 {
-    struct deliveries *received = &executor->received;
-    while (received->first != NULL) {
-        const struct event *event = &received->first->event;
-        const hf_command *command = &event->request.command;
-        bool keeps_its_turn = command->order_id != NULL && !creates_order(received->first);
-        bool ends_batch = executor->batch_size == EVENT_BATCH ||
-                          (keeps_its_turn && depends_on_batch(executor, event));
-        if (ends_batch && !execute_batch(executor)) {
-            return false;
+    bool ok = true;
+    while (ok && executor->received.first != NULL) {
+        struct delivery *planned[EVENT_BATCH];
+        size_t length;
+        const size_t count = plan_batch(executor, planned, &length);
+        ok = prepare_batch(executor, planned, count);
+        for (size_t i = 0; ok && i < length; i++) {
+            ok = admit_first(executor);
         }
-        if (command->kind == 0) { /* the event is unreadable, or its action is "ignore" */
-            deliveries_push(&executor->finished, deliveries_pop(received));
-        } else if (keeps_its_turn && waiting_find(&executor->waiting, command->order_id) != NULL) {
-            begin_wait(executor, deliveries_pop(received));
-        } else if (event->listed.count == 0) {
-            executor->batch[executor->batch_size++] = deliveries_pop(received);
-        } else if (!compare_and_admit(executor)) {
-            return false;
-        }
+        ok = ok && execute_batch(executor);
     }
-    return execute_batch(executor);
+    return ok;
 }
 
 /* ---- waiting orders ---- */
@@ -564,13 +599,14 @@ static bool execute_received(struct executor *executor)
 /* Asks the ledger for the order, which a call or another gateway may have created or extended. */
 static bool look_up(struct executor *executor, struct waiting_order *order)
 {
-    hf_order *found = read_order(executor, order->id);
-    if (found == NULL) {
+    struct delivery *first = order->deliveries.first;
+    bool is_early;
+    if (!check_early_again(executor, first, &is_early)) {
         return false;
     }
-    order->is_ready = is_ready_for(&order->deliveries.first->event, found);
+    delivery_set_order(first, NULL);
+    order->is_ready = !is_early;
     order->checked_ms = executor->clock_ms;
-    hf_free(found);
     return true;
 }
 
@@ -634,7 +670,8 @@ static bool end_waits(struct executor *executor)
             continue;
         }
         /* The pauses between lookups grow with the age. */
-        bool is_due = must_end || (pause_ms >= age_ms / 4 && lookups < LOOKUPS_PER_POLL);
+        bool is_due = must_end || delivery_hold_is_ending(first) ||
+                      (pause_ms >= age_ms / 4 && lookups < LOOKUPS_PER_POLL);
         if (is_due && !order->is_ready) {
             lookups++;
             if (!look_up(executor, order)) {

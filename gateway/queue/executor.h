@@ -4,7 +4,7 @@
  *
  * Events are executed in the order of their receipt, except that an event may wait:
  * - for its order, if the ledger does not know it;
- * - for a line that the order lacks, if it is a release or a payment with wait-for-lines=;
+ * - for a line that the order lacks, if it is a release, or a payment that lists a stock level;
  * - for a late check (expiry/late_check.h), if it is a payment and the hold has expired.
  * The order's later events wait behind it, except those that can create the order or a line.
  *
@@ -16,9 +16,18 @@
 #ifndef GATEWAY_QUEUE_EXECUTOR_H
 #define GATEWAY_QUEUE_EXECUTOR_H
 
+#include "base/hash.h"
 #include "base/limits.h"
 #include "waiting.h"
 #include "worker.h"
+
+#define KNOWN_SKUS 4096
+
+struct known_sku {
+    struct hash128 hash;
+    uint64_t expires_ms; /* on the worker's clock */
+    bool is_stocked;
+};
 
 /* Set the first three members, and zero the others. */
 struct executor {
@@ -35,6 +44,7 @@ struct executor {
     struct delivery *batch[EVENT_BATCH]; /* an entry is NULL once it has moved on */
     hf_request requests[EVENT_BATCH];
     size_t batch_size;
+    struct known_sku known_skus[KNOWN_SKUS];
     uint64_t clock_ms;    /* the time by which events wait; it leaves out outages */
     uint64_t last_run_ms; /* on the worker's clock */
     uint64_t polled_ms;

@@ -76,6 +76,12 @@ static void on_shortened(void *context, const char *topic)
                                   "it again"));
 }
 
+static void on_unmarked(void *context, const char *message)
+{
+    (void)context;
+    log_warning("broker has no marker", LOG_TEXT("message", message));
+}
+
 static int64_t duplicate_window_ms(void *context)
 {
     const struct worker *worker = context;
@@ -98,6 +104,8 @@ static bool open_source(struct intake *intake, struct error *error)
     topology.on_denied = on_denied;
     topology.on_deleted = on_deleted;
     topology.on_shortened = on_shortened;
+    topology.on_unmarked = on_unmarked;
+    topology.results_exchange = options->exchange;
     topology.duplicate_window_ms = duplicate_window_ms;
     topology.progress = &intake->worker->read_progress;
     topology.context = intake->worker;

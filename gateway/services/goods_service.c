@@ -1,10 +1,13 @@
 /*
  * goods_service.c - the Inventory service. Sell deducts an order's goods immediately, or holds
- * them with --sell-holds. Reback cancels the order and puts its goods back in stock.
+ * them with --sell-holds. Reback puts goods back in stock.
  */
+#include "failure_log.h"
+#include "partly_shipped.h"
 #include "proto/goods_service.pb-c.h"
 #include "services.h"
 #include "shop_orders.h"
+#include "shop_reback.h"
 #include "shop_stocks.h"
 #include "shop_values.h"
 
@@ -57,13 +60,64 @@ static void sell(struct job *job, const void *input)
     job_send(job, &request, shop_reply_held_or_sold);
 }
 
+static void cancel(struct job *job, const char *order_id)
+{
+    hf_request request = HF_REQUEST(HF_CANCEL);
+    request.command.order_id = order_id;
+    job_set_request_id(job, &request.command, "reback");
+    const hf_results *results = job_execute(job, &request);
+    if (results == NULL) {
+        return;
+    }
+    if (!partly_shipped_is_refusal(&request.command, &results->items[0])) {
+        failure_log(job_method_name(job), &request.command, &results->items[0]);
+        shop_reply_done(job, results);
+        return;
+    }
+    hf_verdict verdict =
+        partly_shipped_release(job_client(job), job_options(job), job_method_name(job), &request);
+    if (verdict == HF_OK) {
+        job_reply_empty(job);
+    } else {
+        job_refuse(job, verdict, hf_verdict_text(verdict));
+    }
+}
+
+static void cancel_once(struct job *job, const hf_order *order)
+{
+    const SellInfo *in = job_input(job);
+    bool is_cancelled = false;
+    hf_verdict read =
+        partly_shipped_was_cancelled(job_client(job), job_options(job), order, &is_cancelled);
+    if (read < 0) {
+        job_refuse(job, read, hf_verdict_text(read));
+    } else if (is_cancelled) {
+        job_reply_empty(job);
+    } else {
+        cancel(job, in->ordersn);
+    }
+}
+
+static void reback_goods(struct job *job, const hf_results *none)
+{
+    (void)none;
+    const SellInfo *in = job_input(job);
+    struct reback reback = {.order_id = in->ordersn,
+                            .goods.items = job_alloc(job, in->n_goodsinfo * sizeof(hf_line)),
+                            .returns_sold = true,
+                            .undo_order = cancel_once};
+    for (size_t i = 0; i < in->n_goodsinfo; i++) {
+        shop_goods_add(job, &reback.goods, in->goodsinfo[i]->goodsid, in->goodsinfo[i]->num, 0);
+    }
+    shop_reback(job, &reback);
+}
+
+/* The method is not marked as blocking, because a burst of those is refused. Nothing expires in
+ * this API, so the goods of a refused Reback would stay sold. */
 static void reback(struct job *job, const void *input)
 {
-    const SellInfo *in = input;
-    hf_request request = HF_REQUEST(HF_CANCEL);
-    request.command.order_id = in->ordersn;
-    job_set_request_id(job, &request.command, "reback");
-    job_send(job, &request, shop_reply_done);
+    (void)input;
+    job_continue(job, reback_goods);
 }
 
 static const struct service_method methods[] = {

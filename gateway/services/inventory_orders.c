@@ -8,9 +8,29 @@
  *   must never turn into a new sale.
  * - Releasing an order that was never locked, or that is already sold.
  */
+#include <stdlib.h>
+
+#include "base/hash.h"
+#include "failure_log.h"
 #include "inventory_service.h"
 #include "shop_orders.h"
+#include "shop_reback.h"
 #include "shop_values.h"
+
+/* Hashes of recent Lock requests. A Sell that repeats one lists its whole order, which saves the
+ * usual checkout a read. */
+#define RECENT_LOCKS 65536
+static _Atomic uint64_t recent_locks[RECENT_LOCKS];
+
+static uint64_t hash_goods(const Inventory__SellInfo *in)
+{
+    struct hash128 hash = hash128_of(bytes_of_string(in->ordersn));
+    for (size_t i = 0; i < in->n_goodsinfo; i++) {
+        const int32_t line[] = {in->goodsinfo[i]->goodsid, in->goodsinfo[i]->num};
+        hash = hash128_add(hash, hash128_of(bytes_of(line, sizeof line)));
+    }
+    return hash.low;
+}
 
 /* ---- lock ---- */
 
@@ -67,6 +87,10 @@ static void on_locked(struct job *job, const hf_results *results)
 {
     const hf_result *result = &results->items[0];
     Inventory__LockResponse out = INVENTORY__LOCK_RESPONSE__INIT;
+    if (result->verdict == HF_OK) {
+        const uint64_t hash = hash_goods(job_input(job));
+        recent_locks[hash % RECENT_LOCKS] = hash;
+    }
     hf_verdict verdict;
     out.message = lock_message(job, result, &verdict);
     if (out.message != NULL) {
@@ -181,24 +205,64 @@ static void on_sold(struct job *job, const hf_results *results)
     shop_reply_order(job, &results->items[0], HF_STATE_DEDUCTED);
 }
 
-static void sell(struct job *job, const char *order_id)
+static void sell(struct job *job, const char *order_id, job_answer answer)
 {
     hf_request request = HF_REQUEST(HF_DEDUCT);
     request.command.order_id = order_id;
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, on_sold);
+    job_send(job, &request, answer);
 }
 
 void inventory_confirm_inventory_reduce(struct job *job, const void *input)
 {
     const Inventory__ConfirmReduceRequest *in = input;
-    sell(job, in->lock_key);
+    sell(job, in->lock_key, on_sold);
+}
+
+static struct listed_lines goods_of(struct job *job)
+{
+    const Inventory__SellInfo *in = job_input(job);
+    struct listed_lines goods = {.items = job_alloc(job, in->n_goodsinfo * sizeof(hf_line))};
+    for (size_t i = 0; i < in->n_goodsinfo; i++) {
+        const Inventory__GoodsInvInfo *each = in->goodsinfo[i];
+        shop_goods_add(job, &goods, each->goodsid, each->num, each->warehouseid);
+    }
+    return goods;
+}
+
+static void report_unlisted_goods(struct job *job, const hf_order *order)
+{
+    struct listed_lines goods = goods_of(job);
+    if (order != NULL && goods.count > 0) {
+        listed_lines_merge(&goods);
+        struct line_differences omitted = listed_lines_omitted(goods, order, units_held_or_sold);
+        if (omitted.count > 0) {
+            listed_lines_report(job_method_name(job), order->order_id, omitted.lines,
+                                "the call lists only a part of the order, but all of it was sold. "
+                                "Call Reback for the goods that were not paid before Sell");
+        }
+        free(omitted.lines);
+    }
+    job_reply_empty(job);
+}
+
+static void on_goods_sold(struct job *job, const hf_results *results)
+{
+    const Inventory__SellInfo *in = job_input(job);
+    const hf_result *result = &results->items[0];
+    if (shop_order_verdict(result, HF_STATE_DEDUCTED) == HF_OK && !result->replayed) {
+        job_peek_order(job, in->ordersn, report_unlisted_goods);
+    } else {
+        on_sold(job, results);
+    }
 }
 
 void inventory_sell(struct job *job, const void *input)
 {
     const Inventory__SellInfo *in = input;
-    sell(job, in->ordersn);
+    const uint64_t hash = hash_goods(in);
+    const bool is_whole = in->n_goodsinfo == 0 || recent_locks[hash % RECENT_LOCKS] == hash;
+    sell(job, in->ordersn, is_whole ? on_sold : on_goods_sold);
 }
 
 void inventory_mark_paid(struct job *job, const void *input)
@@ -223,11 +287,17 @@ static void on_released(struct job *job, const hf_results *results)
     }
 }
 
-static void release_order(struct job *job, const char *order_id)
+static hf_request release_request(struct job *job, const char *order_id)
 {
     hf_request request = HF_REQUEST(HF_RELEASE);
     request.command.order_id = order_id;
     job_set_request_id(job, &request.command, NULL);
+    return request;
+}
+
+static void release_order(struct job *job, const char *order_id)
+{
+    const hf_request request = release_request(job, order_id);
     job_send(job, &request, on_released);
 }
 
@@ -237,10 +307,35 @@ void inventory_unlock_inventory(struct job *job, const void *input)
     release_order(job, in->lock_key);
 }
 
+static void release_all_goods(struct job *job, const hf_order *order)
+{
+    (void)order;
+    const Inventory__SellInfo *in = job_input(job);
+    hf_request request = release_request(job, in->ordersn);
+    const hf_results *results = job_execute(job, &request);
+    if (results != NULL) {
+        failure_log(job_method_name(job), &request.command, &results->items[0]);
+        on_released(job, results);
+    }
+}
+
+static void reback_goods(struct job *job, const hf_results *none)
+{
+    (void)none;
+    const Inventory__SellInfo *in = job_input(job);
+    const struct reback reback = {
+        .order_id = in->ordersn, .goods = goods_of(job), .undo_order = release_all_goods};
+    shop_reback(job, &reback);
+}
+
 void inventory_reback(struct job *job, const void *input)
 {
     const Inventory__SellInfo *in = input;
-    release_order(job, in->ordersn);
+    if (in->n_goodsinfo > 0) {
+        job_continue(job, reback_goods);
+    } else {
+        release_order(job, in->ordersn);
+    }
 }
 
 /* ---- order status ---- */

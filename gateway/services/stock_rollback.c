@@ -28,6 +28,7 @@ struct rollback {
     size_t count;
     hf_failed_line *failed;
     size_t failed_count;
+    bool is_id_reused; /* a SKU was already returned with another quantity */
 };
 
 /* ---- parsing the request ---- */
@@ -134,7 +135,8 @@ static hf_request return_request(struct rollback *rollback, const hf_line *line)
     request.command.request_id =
         job_text(rollback->job, "rollback-%016llx%016llx", (unsigned long long)hash.high,
                  (unsigned long long)hash.low);
-    request.command.requested_at_ms = HF_UNDATED;
+    /* A node keeps this id for only a day if it is undated, as suits an id from content. */
+    request.command.requested_at_ms = rollback->key != NULL ? 0 : HF_UNDATED;
     return request;
 }
 
@@ -168,7 +170,8 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
         if (line_verdict != HF_OK) {
             hf_verdict reason =
                 line_verdict == HF_IDEMPOTENCY_MISMATCH ? HF_ORDER_RETURNED : line_verdict;
-            int64_t line_sold = sold != NULL ? sold[i] : 0;
+            int64_t line_sold = sold != NULL && reason == line_verdict ? sold[i] : 0;
+            rollback->is_id_reused = rollback->is_id_reused || reason != line_verdict;
             record_failed_line(rollback, &lines[i], line_sold, reason);
         }
     }
@@ -200,17 +203,21 @@ static bool return_outstanding_lines(struct rollback *rollback, const hf_order *
         /* `sold` counts only the units that have not been returned yet. */
         int64_t sold = order_line != NULL ? order_line->deducted - order_line->returned : 0;
         bool may_be_retry = order_line != NULL && order_line->returned >= line.quantity;
-        /* Skip a line if none of its units were sold. If the call has no idempotency key, each SKU
-         * may be returned only once, so also skip a line that was already returned. */
+        /* Skip a line if none of its units were sold. If the call has no idempotency key, also skip
+         * a line of which exactly these units were returned, or all of them. */
         bool was_never_sold = order_line != NULL && order_line->deducted == 0;
-        bool has_nothing_to_return = order_line != NULL && (sold == 0 || may_be_retry);
+        bool has_nothing_to_return =
+            order_line != NULL && (sold == 0 || order_line->returned == line.quantity);
         bool is_skipped = rollback->key != NULL ? was_never_sold : has_nothing_to_return;
         if (is_skipped) {
             continue;
         }
-        if (line.quantity <= sold) {
+        /* A second rollback of a SKU without a key is refused, so it is sent first too. */
+        bool may_be_second =
+            rollback->key == NULL && order_line != NULL && order_line->returned > 0;
+        if (line.quantity <= sold && !may_be_second) {
             rollback->lines[outstanding_count++] = line;
-        } else if (may_be_retry) {
+        } else if (line.quantity <= sold || may_be_retry) {
             possible_retry_sold[possible_retry_count] = sold;
             possible_retries[possible_retry_count++] = line;
         } else {
@@ -233,8 +240,12 @@ void stock_rollback(struct job *job, const void *input)
     }
     /* If the order has no lines, nothing was deducted. */
     if (order->line_count == 0 || return_outstanding_lines(&rollback, order)) {
-        stock_reply(job, rollback.failed_count > 0 ? rollback.failed[0].reason : HF_OK,
-                    rollback.failed, rollback.failed_count);
+        hf_verdict verdict = rollback.failed_count > 0 ? rollback.failed[0].reason : HF_OK;
+        const char *message = rollback.is_id_reused
+                                  ? "a SKU was already rolled back with another quantity. To roll "
+                                    "it back in parts, give each part its own idempotency-key"
+                                  : NULL;
+        stock_reply(job, verdict, message, rollback.failed, rollback.failed_count);
     }
     hf_free(order);
 }

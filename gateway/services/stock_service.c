@@ -63,12 +63,13 @@ static void batch_get_stock(struct job *job, const void *input)
 
 /* ---- orders ---- */
 
-void stock_reply(struct job *job, hf_verdict verdict, const hf_failed_line *failed, size_t count)
+void stock_reply(struct job *job, hf_verdict verdict, const char *message,
+                 const hf_failed_line *failed, size_t count)
 {
     Inventory__OrderStockResponse out = INVENTORY__ORDER_STOCK_RESPONSE__INIT;
     Inventory__FailedStockItem *items = job_alloc(job, count * sizeof *items);
     out.success = verdict == HF_OK;
-    out.message = job_text(job, "%s", hf_verdict_text(verdict));
+    out.message = job_text(job, "%s", message != NULL ? message : hf_verdict_text(verdict));
     out.n_fail_items = count;
     out.fail_items = job_alloc(job, count * sizeof(Inventory__FailedStockItem *));
     for (size_t i = 0; i < count; i++) {
@@ -102,7 +103,7 @@ static void check_stock(struct job *job, const void *input)
     if (verdict < 0) { /* a client error, not a verdict of the ledger */
         job_refuse(job, verdict, found->message);
     } else {
-        stock_reply(job, verdict, found->failed_lines, found->failed_line_count);
+        stock_reply(job, verdict, NULL, found->failed_lines, found->failed_line_count);
     }
     hf_free(found);
 }
@@ -115,7 +116,7 @@ static void on_deducted(struct job *job, const hf_results *results)
     if (result->verdict < 0) {
         job_refuse_result(job, result);
     } else {
-        stock_reply(job, shop_order_verdict(result, HF_STATE_DEDUCTED), result->failed_lines,
+        stock_reply(job, shop_order_verdict(result, HF_STATE_DEDUCTED), NULL, result->failed_lines,
                     result->failed_line_count);
     }
 }

@@ -6,8 +6,8 @@ from holdfast.v1 import ledger_pb2
 
 from cluster import get_order, reserve, set_stock
 
-EVENTS = "OrderPaid = deduct\nGoodsReceived = adjust source=source\n"
-EVENTS += "PaidInFull = deduct wait-for-lines=yes\nPaidLate = deduct reacquire=yes\nReturned = return source=source\n"
+EVENTS = "OrderPaid = deduct\nGoodsReceived = adjust\n"
+EVENTS += "PaidLate = deduct reacquire=yes\nReturned = return source=source\n"
 EVENTS += "Placed = sell sku=variant_id\nVoided = cancel\nTakenBack = return\n"
 
 
@@ -76,6 +76,7 @@ class Overtaking(queue_cases.QueueCase):
         shop.send("OrderCreated", self.line(self.product, 20))
         shop.hear()
         self.assertEqual([is_booked("TakenBack", each, "/a") for each in "121"], [True, True, False])
+        self.assertEqual([is_booked("TakenBack", "1", "/b") for _ in range(2)], [True, False])
         self.assertEqual([is_booked("Returned", "1", each) for each in "aba"], [True, True, False])
         # Beside any other id, neither header counts.
         fields = {"source": "shop"}
@@ -98,7 +99,7 @@ class Overtaking(queue_cases.QueueCase):
         shop = self.start()
         a, b = self.line(self.product), self.line(self.new_stock(100))
         shop.send("inventory_lock", a)
-        shop.send("PaidInFull", {"order_id": self.order, "items": [a, b]})
+        shop.send("OrderPaid", {"order_id": self.order, "items": [a, b]})
         self.wait_for_metrics(self.gateway, waiting_events=1)
         shop.send("inventory_lock", b)
         heard = shop.hear(3)

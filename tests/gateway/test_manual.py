@@ -41,7 +41,7 @@ class Manual(unittest.TestCase):
     def test_the_guides_name_the_settings_that_shops_need(self):
         guides = SOURCES / "docs" / "guides"
         self.assertIn("fail-fast-after", (guides / "gateway.md").read_text())
-        for setting in ("reject-publish", "table.expand.json.payload", "source=source"):
+        for setting in ("reject-publish", "table.expand.json.payload"):
             self.assertIn(setting, (guides / "brokers.md").read_text())
 
 

@@ -103,12 +103,26 @@ class OrderEvents(harness.TestCase):
     def test_a_payment_takes_what_is_held_when_its_wait_ends(self):
         shop = self.open("--events-wait", "1s", events="OrderPaid = deduct wait-for-lines=yes\n")
         self.tell("inventory_lock")
-        items = [{"sku": self.product, "quantity": 3}, {"sku": "postage", "quantity": 1}]
+        unheld = str(shop.new_product(50))
+        items = [
+            {"sku": self.product, "quantity": 3},
+            {"sku": "postage", "quantity": 1},
+            {"sku": unheld, "quantity": 1},
+        ]
         shop.publish("OrderPaid", order_id=self.order, items=items)
         self.assertEqual(shop.results(self.order, 2), ["StockReserved", "StockDeducted"])
         (line,) = shop.messages[self.order][1]["data"]["missing"]
-        self.assertEqual((line["sku"], line["quantity"], line["available"]), ("postage", 1, 0))
+        self.assertEqual((line["sku"], line["quantity"], line["available"]), (unheld, 1, 0))
         self.assertEqual((shop.metric("mismatched_events_total"), shop.stock(self.product)), (1, (47, 0)))
+
+    def test_a_payment_need_not_wait_for_its_lines(self):
+        shop = self.open("--events-wait", "10m", events="OrderPaid = deduct wait-for-lines=no\n")
+        self.tell("inventory_lock")
+        shop.publish(
+            "OrderPaid", order_id=self.order, items=[{"sku": self.product, "quantity": 1}, {"sku": shop.new_product(5)}]
+        )
+        self.assertEqual(shop.results(self.order, 2), ["StockReserved", "StockDeducted"])
+        self.assertEqual(shop.metric("mismatched_events_total"), 0)
 
     def test_each_early_release_waits_for_its_own_line(self):
         shop = self.open("--events-wait", "10m")
@@ -282,6 +296,15 @@ class DeniedLookups(AccessCase):
         self.set_user("gateway", self.grant)
         shop.publish("inventory_lock", order_id=self.order, sku=self.sku, quantity=3)
         self.assertEqual(shop.results(self.order, 2), ["StockReserved", "StockDeducted"])
+
+    def test_a_payment_waits_for_a_stock_level_in_scope(self):
+        shop = self.open(warehouse=1)
+        lines = [{"sku": sku, "quantity": 3} for sku in (self.sku, shop.new_product(50))]
+        shop.publish("inventory_lock", order_id=self.order, **lines[0])
+        shop.publish("OrderPaid", order_id=self.order, items=[*lines, {"sku": "postage"}])
+        shop.wait_for_metric("waiting_events", 1)
+        shop.publish("inventory_lock", order_id=self.order, **lines[1])
+        self.assertEqual(shop.results(self.order, 3), ["StockReserved", "StockReserved", "StockDeducted"])
 
     def test_a_release_finds_an_order_that_is_partly_out_of_scope(self):
         shop = self.open(warehouse=1)

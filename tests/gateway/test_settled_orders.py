@@ -365,8 +365,12 @@ class Parts(ShopCase):
         self.assertEqual(self.pay(*({"product_id": 9, "variant": line["sku"]} for line in (self.a, self.b))), [])
         self.hold_two_products()
         self.assertEqual(self.pay(), [])
+
+    def test_a_part_of_an_order_that_never_expired_is_not_reported_as_reacquired(self):
+        shop = self.open("--events-wait", "10m")
         self.hold_two_products(3600)
-        self.assertEqual(self.pay(self.a, {"sku": "postage"}), [])
+        self.assertEqual(self.pay(self.a, {"sku": "postage"}), [self.b["sku"]])
+        self.assertIn("action ship", shop.logged("lines differ")[0]["message"])
 
 
 class Users(Helpers, AccessCase):

@@ -347,12 +347,15 @@ static void keys_are_read_wherever_they_stand(void **state)
                  "until must be set in the entries");
 }
 
-static void the_source_identifies_an_event_only_on_request(void **state)
+static void the_source_identifies_a_cloud_event_or_on_request(void **state)
 {
     (void)state;
     const char *body = "{'id':'1','source':'/a','data':{'sku':'A','num':1,'source':'truck'}}";
     assert_reads("adjust", body, "E:A:1 ");
     assert_reads("adjust source=source", body, "E:A:2:/a:1 ");
+    assert_reads("adjust",
+                 "{'specversion':'1.0','id':'1','source':'/a','data':{'sku':'A','num':1}}",
+                 "E:A:2:/a:1 ");
     assert_reads("adjust source=sender", body, "has no sender");
     assert_reads("sell source=source", "{'event_id':'1','order_id':7,'sku':'A','num':1}", "E:7 ");
     assert_file_refused("E = sell reacquire=yes\n", "only to the actions deduct and confirm");
@@ -407,7 +410,7 @@ static void a_cancelled_line_without_a_valid_quantity_means_all_units(void **sta
     struct error error;
     assert_true(event_rows_read(&rows, NULL, &error));
     assert_true(event_read(&event, &rows, &nameless, bytes_of_string(body), &error));
-    struct event_lines lines = event_list_lines(&event, NULL);
+    struct listed_lines lines = event_list_lines(&event, NULL);
     assert_int_equal(lines.count, 6);
     for (size_t i = 0; i < lines.count; i++) {
         assert_int_equal(lines.items[i].quantity, i == 0 ? 2 : 0); /* 0 stands for all units */
@@ -437,7 +440,7 @@ int main(void)
         cmocka_unit_test(lots_are_read_only_on_request),
         cmocka_unit_test(an_unclear_lot_is_unreadable),
         cmocka_unit_test(keys_are_read_wherever_they_stand),
-        cmocka_unit_test(the_source_identifies_an_event_only_on_request),
+        cmocka_unit_test(the_source_identifies_a_cloud_event_or_on_request),
         cmocka_unit_test(json_of_other_serializers_is_accepted),
         cmocka_unit_test(a_blank_or_a_boolean_is_no_quantity),
         cmocka_unit_test(a_cancelled_line_without_a_valid_quantity_means_all_units),
