@@ -12,7 +12,7 @@
 
 /* JSON_NEEDS is generated (method_list.h), and calls X once for each requirement. The final {0}
  * ends the array. */
-#define X(name, list, field) {&holdfast__v1__##name##_request__descriptor, list, field},
+#define X(name, list, field) {&holdfast__v1__##name##_request__descriptor, list, field, NULL},
 static const struct json_requirement json_needs[] = {JSON_NEEDS(X){0}};
 #undef X
 

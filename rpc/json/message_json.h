@@ -46,6 +46,9 @@ struct json_requirement {
     const ProtobufCMessageDescriptor *type;
     const char *list; /* may be NULL */
     const char *field;
+    /* For common JSON, which ignores unknown keys. If this is set, the top-level `field` is instead
+     * required only beside an unknown key for which this returns true, unless its value is null. */
+    bool (*is_needed_beside)(struct bytes key);
 };
 
 /* The extra checks of a request. */

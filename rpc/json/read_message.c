@@ -198,7 +198,8 @@ static bool is_required(const struct decoder *enclosing, const ProtobufCMessageD
                                       ? requirement->type == type
                                       : requirement->type == enclosing->type &&
                                             strcmp(requirement->list, enclosing->field->name) == 0;
-        if (applies_to_message && strcmp(requirement->field, field->name) == 0) {
+        if (applies_to_message && requirement->is_needed_beside == NULL &&
+            strcmp(requirement->field, field->name) == 0) {
             return true;
         }
     }
@@ -250,6 +251,14 @@ static bool check_requirements(const struct decoder *decoder,
                                const struct json_path *location, const struct supplied *supplied)
 {
     for (unsigned i = 0; decoder->rules != NULL && i < type->n_fields; i++) {
+        if (supplied[i].needed_beside.data != NULL && supplied[i].begin == supplied[i].end) {
+            const struct json_path member = {.up = location, .key = supplied[i].needed_beside};
+            return json_path_error(
+                &member, decoder->error,
+                "unknown field, and %s is missing, so the request would apply to "
+                "more than it lists. Set %s, or remove this field",
+                type->fields[i].name, type->fields[i].name);
+        }
         const char *problem = problem_of(decoder, type, &type->fields[i], &supplied[i]);
         if (problem != NULL) {
             return refuse_field(decoder, location, &type->fields[i], problem);
@@ -300,11 +309,32 @@ static bool read_member(const struct decoder *decoder, const ProtobufCMessageDes
     return ok;
 }
 
-static bool skip_member(const struct decoder *decoder, const struct json_path *member)
+static void note_unknown_key(const struct json_rules *rules, const ProtobufCMessageDescriptor *type,
+                             struct bytes key, struct supplied *supplied)
+{
+    for (const struct json_requirement *requirement = rules != NULL ? rules->needs : NULL;
+         requirement != NULL && requirement->type != NULL; requirement++) {
+        if (requirement->type == type && requirement->is_needed_beside != NULL &&
+            requirement->is_needed_beside(key)) {
+            const ProtobufCFieldDescriptor *field =
+                protobuf_c_message_descriptor_get_field_by_name(type, requirement->field);
+            assert(field != NULL);
+            supplied[field - type->fields].needed_beside = key;
+        }
+    }
+}
+
+static bool skip_member(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
+                        const struct json_path *member, struct supplied *supplied)
 {
     struct json_value value;
-    return (json_take_value(decoder->input, &value) && json_skip_value(decoder->input, &value)) ||
-           read_syntax_error(decoder, member);
+    if (!json_take_value(decoder->input, &value) || !json_skip_value(decoder->input, &value)) {
+        return read_syntax_error(decoder, member);
+    }
+    if (value.kind != VALUE_NULL) {
+        note_unknown_key(decoder->rules, type, member->key, supplied);
+    }
+    return true;
 }
 
 static bool read_members(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
@@ -321,7 +351,7 @@ static bool read_members(const struct decoder *decoder, const ProtobufCMessageDe
         const struct json_path member = {.up = location, .key = key};
         unsigned before = next;
         if (read_skips_key(decoder, type, key, next)) {
-            if (!skip_member(decoder, &member)) {
+            if (!skip_member(decoder, type, &member, supplied)) {
                 return false;
             }
             continue;

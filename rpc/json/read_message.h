@@ -14,6 +14,7 @@ struct supplied {
     bool is_set;      /* the value is not null */
     size_t begin;     /* `begin` and `end` delimit the field's bytes in the output */
     size_t end;
+    struct bytes needed_beside; /* an unknown key that makes the field required; may be unset */
 };
 
 /* Returns the field that `key` names, and records the key in `supplied`. The search starts at the

@@ -97,7 +97,7 @@ static void unknown_keys_are_passed_over(void **state)
 static void needs_are_held_against_it(void **state)
 {
     (void)state;
-    static const struct json_requirement needs[] = {{LINE, NULL, "quantity"}, {0}};
+    static const struct json_requirement needs[] = {{LINE, NULL, "quantity", NULL}, {0}};
     struct buffer wire = {0};
     struct error error;
     assert_false(message_from_common_json(LINE, &(struct json_rules){.needs = needs},

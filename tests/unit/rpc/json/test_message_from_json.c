@@ -327,8 +327,8 @@ static void needed_numbers(void **state)
 {
     (void)state;
     static const struct json_requirement needs[] = {
-        {SET_STOCK, NULL, "on_hand"},
-        {&holdfast__v1__submit_count_request__descriptor, "lines", "quantity"},
+        {SET_STOCK, NULL, "on_hand", NULL},
+        {&holdfast__v1__submit_count_request__descriptor, "lines", "quantity", NULL},
         {0},
     };
     const ProtobufCMessageDescriptor *execute = &holdfast__v1__execute_request__descriptor;
@@ -356,7 +356,7 @@ static void needed_numbers(void **state)
 static void lists_that_must_not_be_empty(void **state)
 {
     (void)state;
-    static const struct json_requirement needs[] = {{RESERVE, NULL, "lines"}, {0}};
+    static const struct json_requirement needs[] = {{RESERVE, NULL, "lines", NULL}, {0}};
     struct buffer wire = {0};
     struct error error;
     assert_not_read(
