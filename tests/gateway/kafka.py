@@ -126,6 +126,7 @@ class Broker:
             "super.users": f"User:{USER};User:ANONYMOUS",
             "log.dirs": self.directory / "data",
             "num.partitions": 3,
+            "log.message.timestamp.after.max.ms": 2**63 - 1,  # the default before Kafka 4
             "offsets.topic.replication.factor": 1,
             "offsets.topic.num.partitions": 1,
             "group.initial.rebalance.delay.ms": 0,

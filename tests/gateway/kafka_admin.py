@@ -10,7 +10,7 @@ import gateways  # noqa: F401 - first: it finds the integration tests' modules
 # isort: split
 from harness import seconds
 
-DELETE_RECORDS, CREATE_ACLS, ALTER_SCRAM_CREDENTIALS = 21, 30, 51
+DELETE_RECORDS, CREATE_ACLS, DELETE_GROUPS, ALTER_SCRAM_CREDENTIALS = 21, 30, 42, 51
 TOPIC, GROUP = 2, 3
 READ, WRITE, CREATE, DESCRIBE = 3, 4, 5, 8
 LITERAL, PREFIXED = 3, 4
@@ -52,6 +52,11 @@ def delete_records(address, topic, partitions):
         body = struct.pack(">i", 1) + _string(topic) + struct.pack(">iiqi", 1, partition, -1, 20_000)
         reply = _ask(address, DELETE_RECORDS, 1, body)
         assert reply.endswith(b"\0\0"), reply
+
+
+def delete_group(address, group):
+    reply = _ask(address, DELETE_GROUPS, 1, struct.pack(">i", 1) + _string(group))
+    assert reply.endswith(b"\0\0"), reply
 
 
 def add_scram_user(address, user, password, digest):

@@ -11,6 +11,7 @@ import gateways  # first: it finds grpcio and the stubs
 # isort: split
 import harness
 import kafka
+import kafka_admin
 import queue_cases
 import released
 from harness import seconds, wait_until
@@ -41,7 +42,7 @@ class PartitionCase(queue_cases.QueueCase):
     def new_gateway(self, *options):
         events = harness.WORK.new("events") / "events.conf"
         events.write_text(EVENTS)
-        gateway = super().new_gateway("--events", events, "--events-wait", "10m", *options)
+        gateway = super().new_gateway("--events", events, *(options or ("--events-wait", "10m")))
         gateway.command[gateway.command.index(gateways.PROGRAM)] = self.program
         return gateway
 
@@ -123,6 +124,30 @@ class Shortened(PartitionCase):
         self.check_sold(14)
         self.assertEqual(gateway.log_events(SHORTENED), [])
 
+    def test_an_event_from_the_future(self):
+        self.send(age_h=-30 * 24)
+        self.send(30, age_h=3)
+        self.start_gateway()
+        self.send(2)
+        self.lose_events(10)
+        self.restart_broker()
+        self.check_sold(12)
+        self.send(age_h=5)
+        self.check_sold(13)
+
+    def test_a_return_that_failed_and_was_sent_again_under_a_new_id(self):
+        order = f"{self.product}-returned"
+        self.send(age_h=3)
+        gateway = self.start_gateway("--events-wait", "1s")
+        self.send(event="TakenBack", order=order)
+        self.wait_for_commit()
+        self.send(order=order, quantity=5)
+        self.send(event="TakenBack", order=order)
+        self.lose_events(10)
+        self.restart_broker()
+        self.check_sold(14)
+        self.assertTrue(gateway.log_events(SHORTENED))
+
     def test_events_that_arrive_before_a_gateway_starts(self):
         self.send(30, age_h=3)
         gateway = self.start_gateway()
@@ -189,6 +214,30 @@ class Shortened(PartitionCase):
         self.assertTrue(gateway.log_events("assuming the minimum request_retention"))
         self.send(age_h=5)
         self.check_sold(11)
+
+
+class LostOffsets(PartitionCase):
+    def test_the_gateway_waits_until_an_operator_chooses_a_position(self):
+        self.send(3, age_h=9)
+        gateway = self.start_gateway()
+        self.send(age_h=8)
+        self.check_sold(1)
+        self.assertEqual([line["skipped"] for line in gateway.log_events("first start on Kafka")], [3])
+        gateway.stop()
+        kafka_admin.delete_group(self.broker.admin_address, self.group["group.id"])  # as when its offsets expire
+        self.send(5, age_h=2)
+        gateway = self.new_gateway()
+        gateway.start()
+        self.wait_for_advice(gateway, f"--topic {self.place.events}", "--reset-offsets", "--to-datetime")
+        self.wait_for_metrics(gateway, consuming=0, publishing=1, events_total=0)
+
+        operator = kafka.confluent_kafka.Consumer(self.group)
+        others = [kafka.confluent_kafka.TopicPartition(self.place.events, number, 0) for number in (1, 2)]
+        operator.commit(offsets=[self.partition(4), *others], asynchronous=False)
+        operator.close()
+        self.check_sold(6)
+        gateway.stop()
+        self.assertEqual(self.start_gateway().log_events("waiting for the broker"), [])
 
 
 class Healthy(PartitionCase):

@@ -21,12 +21,12 @@
 #include <time.h>
 
 #include "base/limits.h"
-#include "queue/broker_protocol.h"
 #include "kafka_address.h"
 #include "kafka_consumer.h"
 #include "kafka_login.h"
 #include "kafka_producer.h"
 #include "kafka_topics.h"
+#include "queue/broker_protocol.h"
 
 /* Handles librdkafka's errors. The failure of one broker connection is not fatal, because
  * librdkafka reconnects. The connection counts as lost when all brokers are down. */

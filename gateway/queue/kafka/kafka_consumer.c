@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "base/limits.h"
 #include "kafka_losses.h"
 #include "kafka_rewind.h"
 #include "kafka_topics.h"
@@ -111,23 +112,31 @@ static char *header_text(const rd_kafka_headers_t *headers, const char *const *n
     return text;
 }
 
-/* Returns the index of the message's topic in kafka->topics. */
-static int topic_index(const struct kafka *kafka, const rd_kafka_message_t *message)
+/* Returns the index of a subscribed topic in kafka->topics. */
+static int topic_index(const struct kafka *kafka, const char *topic)
 {
     int index = 0;
-    while (strcmp(kafka->topics->elems[index].topic, rd_kafka_topic_name(message->rkt)) != 0) {
+    while (strcmp(kafka->topics->elems[index].topic, topic) != 0) {
         index++;
         assert(index < kafka->topics->cnt);
     }
     return index;
 }
 
+static struct kafka_progress *progress_of(const struct kafka *kafka,
+                                          const rd_kafka_message_t *message)
+{
+    return kafka_progress_of(kafka->progress, topic_index(kafka, rd_kafka_topic_name(message->rkt)),
+                             message->partition);
+}
+
 /* The offset is committed when the newest received message is acknowledged. */
 static void add_pending_offset(struct kafka *kafka, const rd_kafka_message_t *message,
                                int64_t offset)
 {
-    const struct pending_offset pending_offset = {kafka->received_count, offset, message->partition,
-                                                  topic_index(kafka, message)};
+    const struct pending_offset pending_offset = {
+        kafka->received_count, offset, message->partition,
+        topic_index(kafka, rd_kafka_topic_name(message->rkt))};
     buffer_append(&kafka->pending_offsets, &pending_offset, sizeof pending_offset);
 }
 
@@ -160,6 +169,8 @@ static struct broker_message *wrap_message(struct kafka *kafka, rd_kafka_message
     kafka_message->offset = message->offset;
     kafka_message->message.free = free_message;
     kafka_message->message.number = ++kafka->received_count;
+    kafka_message->message.is_reread =
+        kafka->progress != NULL && message->offset < progress_of(kafka, message)->reread_until;
     kafka_message->message.key = memory_strdup(topic);
     kafka_message->message.type = header_text(kafka_message->headers, types);
     kafka_message->message.id = header_text(kafka_message->headers, ids);
@@ -205,37 +216,81 @@ static bool is_harmless(rd_kafka_resp_err_t status)
 
 static bool commit_acknowledged(struct kafka *kafka, struct error *error);
 
+static bool fail_rewind(const rd_kafka_message_t *message, rd_kafka_resp_err_t status,
+                        struct error *error)
+{
+    return error_set(error, "cannot continue in the shortened topic %s: %s",
+                     rd_kafka_topic_name(message->rkt), rd_kafka_err2str(status));
+}
+
+/* Commits the offset from which the partition is read again. */
+static rd_kafka_resp_err_t end_search(struct kafka *kafka, const rd_kafka_message_t *message,
+                                      int64_t place)
+{
+    struct kafka_progress *progress = progress_of(kafka, message);
+    rd_kafka_resp_err_t status = kafka_commit_rewind(kafka->consumer, progress, message, place);
+    if (status == 0) {
+        progress->is_searching = false;
+        progress->next = place;
+    }
+    return status;
+}
+
+/* Sets *place to the offset at which the search for the last hour begins. */
+static rd_kafka_resp_err_t begin_search(struct kafka *kafka, const rd_kafka_message_t *message,
+                                        int64_t committed, int64_t *place)
+{
+    struct kafka_progress *progress = progress_of(kafka, message);
+    const int64_t window_ms = kafka->duplicate_window_ms(kafka->context);
+    progress->search_ms = kafka_rewind_time(progress, window_ms, kafka_wall_clock_ms());
+    /* The end is fetched first, so that no event that arrives during the search is skipped. */
+    int64_t start = 0;
+    int64_t end = 0;
+    rd_kafka_resp_err_t status =
+        rd_kafka_query_watermark_offsets(kafka->consumer, rd_kafka_topic_name(message->rkt),
+                                         message->partition, &start, &end, BROKER_TIMEOUT_MS);
+    progress->reread_until = MIN(end, committed);
+    *place = progress->reread_until;
+    status = status != 0 ? status
+                         : kafka_find_time(kafka->consumer, message, progress->search_ms, place);
+    progress->is_searching = status == 0 && *place < progress->reread_until;
+    return status;
+}
+
 /* Handles a partition that ends before the offset `expected`. librdkafka has moved back, and
  * `message` is the first message or end-of-partition event since then. See kafka_rewind.h. */
 static bool rewind_partition(struct kafka *kafka, const rd_kafka_message_t *message,
                              int64_t expected, struct error *error)
 {
     const char *topic = rd_kafka_topic_name(message->rkt);
-    struct kafka_progress *progress =
-        kafka_progress_of(kafka->progress, topic_index(kafka, message), message->partition);
+    struct kafka_progress *progress = progress_of(kafka, message);
     int64_t place = message->offset;
     int64_t committed = 0;
     /* `next` keeps its value until the new offset is committed, because a failure repeats this. */
     kafka_progress_move(progress, expected, progress->next);
-    rd_kafka_resp_err_t status = kafka_fetch_committed(kafka->consumer, message, &committed);
+    progress->is_searching = false;
+    rd_kafka_resp_err_t status =
+        kafka_fetch_committed(kafka->consumer, message, &committed, &progress->reread_until);
+    progress->reread_until = MIN(progress->reread_until, place);
     /* Kafka deletes the group's offsets with a topic, and all events of a recreated one are new. */
     if (status == 0 && committed >= 0) {
         if (!kafka_is_start_of_new_events(progress, message)) {
-            const int64_t window_ms = kafka->duplicate_window_ms(kafka->context);
-            const int64_t time_ms = kafka_rewind_time(progress, window_ms, kafka_wall_clock_ms());
-            status = kafka_find_time(kafka->consumer, message, time_ms, &place);
+            status = begin_search(kafka, message, committed, &place);
         }
         /* Events that were never acknowledged are not skipped, however old they are. */
         place = MIN(place, committed);
         kafka->on_shortened(kafka->context, topic);
     }
-    status = status != 0 ? status : kafka_continue_at(kafka->consumer, message, place);
+    if (status == 0 && !progress->is_searching) {
+        status = end_search(kafka, message, place);
+    }
+    if (status == 0) {
+        status = rd_kafka_seek(message->rkt, message->partition, place, BROKER_TIMEOUT_MS);
+    }
     if (status != 0) {
-        return error_set(error, "cannot continue in the shortened topic %s: %s", topic,
-                         rd_kafka_err2str(status));
+        return fail_rewind(message, status, error);
     }
     forget_partition(kafka, progress->topic, progress->partition);
-    progress->next = place;
     rd_kafka_topic_partition_list_find(kafka->expected, topic, message->partition)->offset = place;
     return true;
 }
@@ -246,8 +301,7 @@ static bool advance_partition(struct kafka *kafka, const rd_kafka_message_t *mes
                               const struct kafka_gap *gap, struct error *error)
 {
     const bool is_end = message->err != 0;
-    struct kafka_progress *progress =
-        kafka_progress_of(kafka->progress, topic_index(kafka, message), message->partition);
+    struct kafka_progress *progress = progress_of(kafka, message);
     kafka_progress_move(progress, message->offset - gap->offsets,
                         is_end ? message->offset : message->offset + 1);
     if (!is_end) {
@@ -279,9 +333,27 @@ static bool check_gap(struct kafka *kafka, const rd_kafka_message_t *message, bo
     if (status != 0) {
         return error_set(error, "cannot fetch offsets from Kafka: %s", rd_kafka_err2str(status));
     }
-    *is_discarded = gap.offsets < 0;
-    return *is_discarded ? rewind_partition(kafka, message, message->offset - gap.offsets, error)
-                         : advance_partition(kafka, message, &gap, error);
+    if (gap.offsets < 0) {
+        *is_discarded = true;
+        return rewind_partition(kafka, message, message->offset - gap.offsets, error);
+    }
+    struct kafka_progress *progress = progress_of(kafka, message);
+    if (gap.is_first) { /* another gateway may have had the partition meanwhile */
+        progress->is_searching = false;
+        progress->reread_until = gap.reread_until;
+    }
+    if (progress->is_searching) {
+        *is_discarded = !kafka_ends_search(progress, message, kafka_wall_clock_ms());
+        if (*is_discarded) {
+            return true;
+        }
+        status = end_search(kafka, message, message->offset);
+        if (status != 0) {
+            return fail_rewind(message, status, error);
+        }
+        gap = (struct kafka_gap){0};
+    }
+    return advance_partition(kafka, message, &gap, error);
 }
 
 /* Sets *out to the next message or consumer error, or to NULL. */
@@ -371,6 +443,11 @@ static bool commit_acknowledged(struct kafka *kafka, struct error *error)
         }
         /* A committed offset is the offset of the next message to read. */
         found->offset = pending_offset->offset + 1;
+    }
+    for (int i = 0; kafka->progress != NULL && i < commit_offsets->cnt; i++) {
+        rd_kafka_topic_partition_t *entry = &commit_offsets->elems[i];
+        const int topic = topic_index(kafka, entry->topic);
+        kafka_note_reread(kafka_progress_of(kafka->progress, topic, entry->partition), entry);
     }
     rd_kafka_resp_err_t status = kafka_commit(kafka->consumer, commit_offsets);
     rd_kafka_topic_partition_list_destroy(commit_offsets);

@@ -1,10 +1,15 @@
 /* kafka_rewind.c - see kafka_rewind.h. */
 #include "kafka_rewind.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 #include "base/limits.h"
 #include "kafka_topics.h"
+
+#define REREAD_NOTE "reread-until="
 
 struct kafka_progress *kafka_progress_of(struct buffer *all, int topic, int32_t partition)
 {
@@ -81,13 +86,8 @@ static rd_kafka_topic_partition_list_t *list_of(const rd_kafka_message_t *messag
 rd_kafka_resp_err_t kafka_find_time(rd_kafka_t *consumer, const rd_kafka_message_t *message,
                                     int64_t time_ms, int64_t *offset)
 {
-    /* The end is fetched first, so that no event that arrives during the search is skipped. */
-    int64_t start = 0;
-    rd_kafka_resp_err_t status =
-        rd_kafka_query_watermark_offsets(consumer, rd_kafka_topic_name(message->rkt),
-                                         message->partition, &start, offset, BROKER_TIMEOUT_MS);
     rd_kafka_topic_partition_list_t *query = list_of(message, time_ms);
-    status = status != 0 ? status : rd_kafka_offsets_for_times(consumer, query, BROKER_TIMEOUT_MS);
+    rd_kafka_resp_err_t status = rd_kafka_offsets_for_times(consumer, query, BROKER_TIMEOUT_MS);
     status = status != 0 ? status : query->elems[0].err;
     if (status == 0 && query->elems[0].offset >= 0) {
         *offset = MIN(*offset, query->elems[0].offset);
@@ -96,14 +96,45 @@ rd_kafka_resp_err_t kafka_find_time(rd_kafka_t *consumer, const rd_kafka_message
     return status;
 }
 
-rd_kafka_resp_err_t kafka_continue_at(rd_kafka_t *consumer, const rd_kafka_message_t *message,
-                                      int64_t offset)
+/* A producer's clock may be somewhat ahead, so the hour has a counterpart in the future. */
+bool kafka_ends_search(const struct kafka_progress *progress, const rd_kafka_message_t *message,
+                       int64_t now_ms)
+{
+    if (message->err != 0 || message->offset >= progress->reread_until) {
+        return true;
+    }
+    const int64_t time_ms = rd_kafka_message_timestamp(message, NULL);
+    return time_ms >= progress->search_ms && time_ms <= now_ms + BROKER_REREAD_MS;
+}
+
+void kafka_note_reread(const struct kafka_progress *progress, rd_kafka_topic_partition_t *entry)
+{
+    if (entry->offset < progress->reread_until) {
+        struct buffer note = {0};
+        buffer_printf(&note, REREAD_NOTE "%" PRId64, progress->reread_until);
+        entry->metadata = note.data; /* freed with the list */
+        entry->metadata_size = note.len;
+    }
+}
+
+int64_t kafka_committed_reread(const rd_kafka_topic_partition_t *entry)
+{
+    char note[48];
+    if (entry->metadata_size >= sizeof note ||
+        !bytes_begin_with(bytes_of(entry->metadata, entry->metadata_size),
+                          BYTES_LITERAL(REREAD_NOTE))) {
+        return 0;
+    }
+    snprintf(note, sizeof note, "%.*s", (int)entry->metadata_size, (const char *)entry->metadata);
+    return strtoll(note + strlen(REREAD_NOTE), NULL, 10);
+}
+
+rd_kafka_resp_err_t kafka_commit_rewind(rd_kafka_t *consumer, const struct kafka_progress *progress,
+                                        const rd_kafka_message_t *message, int64_t offset)
 {
     rd_kafka_topic_partition_list_t *place = list_of(message, offset);
+    kafka_note_reread(progress, &place->elems[0]);
     rd_kafka_resp_err_t status = kafka_commit(consumer, place);
-    if (status == 0) {
-        status = rd_kafka_seek(message->rkt, message->partition, offset, BROKER_TIMEOUT_MS);
-    }
     rd_kafka_topic_partition_list_destroy(place);
     return status;
 }

@@ -6,6 +6,9 @@
  * ledger has purged. The offset at which the new events begin is unknown, so the gateway reads the
  * last hour again, and relies on the ledger to recognize the duplicates.
  *
+ * Kafka's search by time stops at any later timestamp, even that of an old message from a producer
+ * whose clock was wrong. So the gateway reads on from there, up to a message within the hour.
+ *
  * Since 2.1, librdkafka may instead learn that offset from the partition's new leader, and continue
  * there. A search by time could then only skip new events.
  */
@@ -24,6 +27,10 @@ struct kafka_progress {
     int64_t newest_ms;    /* the highest timestamp of a received message */
     int64_t received_ms;  /* when the last message was received */
     int32_t leader_epoch; /* of that message; valid only if received_ms is known */
+    /* The offsets below this were acknowledged before the partition was shortened. */
+    int64_t reread_until;
+    bool is_searching; /* messages are skipped until one is from search_ms or later */
+    int64_t search_ms;
 };
 
 /* Returns a partition's entry in `all`, an array of struct kafka_progress. Adds it if necessary. */
@@ -49,14 +56,24 @@ bool kafka_is_start_of_new_events(const struct kafka_progress *progress,
 int64_t kafka_rewind_time(const struct kafka_progress *progress, int64_t duplicate_window_ms,
                           int64_t now_ms);
 
-/* Sets *offset to the first offset of the message's partition whose timestamp is at least
- * `time_ms`, or else to the partition's end. */
+/* Lowers *offset to the first offset of the message's partition whose timestamp is at least
+ * `time_ms`, if there is one. */
 rd_kafka_resp_err_t kafka_find_time(rd_kafka_t *consumer, const rd_kafka_message_t *message,
                                     int64_t time_ms, int64_t *offset);
 
-/* Continues reading the message's partition at `offset`, and commits that offset. Otherwise the
- * next consumer would skip new events once the partition has grown to the old offset. */
-rd_kafka_resp_err_t kafka_continue_at(rd_kafka_t *consumer, const rd_kafka_message_t *message,
-                                      int64_t offset);
+/* Returns true if the search ends at this message or end-of-partition event. */
+bool kafka_ends_search(const struct kafka_progress *progress, const rd_kafka_message_t *message,
+                       int64_t now_ms);
+
+/* Stores reread_until in the metadata of an offset that is to be committed, while it applies, so
+ * that a gateway that takes over knows it too. */
+void kafka_note_reread(const struct kafka_progress *progress, rd_kafka_topic_partition_t *entry);
+/* Returns the reread_until in the metadata of a committed offset, or 0. */
+int64_t kafka_committed_reread(const rd_kafka_topic_partition_t *entry);
+
+/* Commits the offset at which the message's partition is read again. Otherwise the next consumer
+ * would skip new events once the partition has grown to the old offset. */
+rd_kafka_resp_err_t kafka_commit_rewind(rd_kafka_t *consumer, const struct kafka_progress *progress,
+                                        const rd_kafka_message_t *message, int64_t offset);
 
 #endif

@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "base/limits.h"
+#include "daemon/log.h"
 
 #define MAX_GATEWAY_TOPICS 4
 #define CREATE_POLL_MS     50
@@ -353,6 +354,57 @@ static bool commit_start_offsets(rd_kafka_t *consumer,
     return status == 0 || has_other_member(status);
 }
 
+/* Leaves only the group's own topic in `partitions` if an operator has set all other offsets. */
+static bool keep_chosen_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *partitions,
+                                const char *group, struct error *error)
+{
+    rd_kafka_topic_partition_list_t *stored = rd_kafka_topic_partition_list_copy(partitions);
+    rd_kafka_resp_err_t status = rd_kafka_committed(consumer, stored, BROKER_TIMEOUT_MS);
+    bool ok = status == 0 || fail(error, "cannot fetch committed offsets from Kafka", status);
+    for (int i = 0; ok && i < stored->cnt; i++) {
+        const rd_kafka_topic_partition_t *entry = &stored->elems[i];
+        if (strcmp(entry->topic, group) == 0) {
+            continue;
+        }
+        ok = (entry->err == 0 && entry->offset >= 0) ||
+             error_refuse(
+                 error, ERROR_PRECONDITION,
+                 "Kafka has lost the offsets of an earlier gateway. Set them with "
+                 "kafka-consumer-groups --reset-offsets --execute, and either --to-datetime "
+                 "with the time of the last result, or --to-latest to skip the waiting "
+                 "events. Missing: --group %s --topic %s",
+                 group, entry->topic);
+        rd_kafka_topic_partition_list_del(partitions, entry->topic, entry->partition);
+    }
+    rd_kafka_topic_partition_list_destroy(stored);
+    return ok;
+}
+
+/* A group without offsets is not new if a gateway has published results. */
+static bool check_has_run(rd_kafka_t *consumer, const struct broker_topology *topology,
+                          bool *has_run, struct error *error)
+{
+    *has_run = false;
+    if (topology->results_exchange == NULL) {
+        return true;
+    }
+    struct buffer name = {0};
+    kafka_stream_name(&name, topology->results_exchange, BROKER_ANSWERS);
+    bool ok = kafka_topic_was_written(consumer, (const char *)name.data, has_run, error);
+    buffer_free(&name);
+    return ok;
+}
+
+static void log_first_start(const rd_kafka_topic_partition_list_t *partitions, const char *group)
+{
+    uint64_t skipped = 0;
+    for (int i = 0; i < partitions->cnt; i++) {
+        skipped += (uint64_t)partitions->elems[i].offset;
+    }
+    log_info("first start on Kafka", LOG_TEXT("group", group), LOG_NUMBER("skipped", skipped),
+             LOG_TEXT("message", "the events that are already in the topics are not executed"));
+}
+
 /* Initializes the group at the current end of its topics. Meanwhile, another gateway may
  * initialize the group and start accepting events. The end offsets fetched here could then lie
  * beyond events that are not processed yet. So this commits the offsets only if the group is
@@ -369,13 +421,20 @@ static bool init_at_end(rd_kafka_t *consumer, const struct broker_topology *topo
     rd_kafka_topic_partition_list_t *topics = kafka_subscribed_topics(topology);
     rd_kafka_topic_partition_list_t *all_partitions = partitions_of(topics, cluster_metadata);
     bool is_initialized = false;
+    bool has_run = false;
     bool ok =
         (rd_kafka_topic_partition_list_find(all_partitions, topology->queue, 0) != NULL ||
          error_set(error, "topic %s has not propagated to all brokers yet", topology->queue)) &&
         fetch_start_offsets(consumer, all_partitions, kafka_queue_is_topic(topology), error) &&
+        check_has_run(consumer, topology, &has_run, error) &&
         check_initialized(consumer, topology->queue, &is_initialized, error);
-    ok = ok &&
-         (is_initialized || commit_start_offsets(consumer, all_partitions, topology->queue, error));
+    if (ok && !is_initialized) {
+        ok = (!has_run || keep_chosen_offsets(consumer, all_partitions, topology->queue, error)) &&
+             commit_start_offsets(consumer, all_partitions, topology->queue, error);
+        if (ok && !has_run && !kafka_queue_is_topic(topology)) {
+            log_first_start(all_partitions, topology->queue);
+        }
+    }
     rd_kafka_topic_partition_list_destroy(all_partitions);
     rd_kafka_topic_partition_list_destroy(topics);
     rd_kafka_metadata_destroy(cluster_metadata);

@@ -38,6 +38,7 @@ rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
 
 /* Initializes the offsets of a new consumer group to the current end of each topic, so that the
  * shop's old orders are not executed again. Topics that appear later are read from their beginning.
+ * Fails if the group has lost its offsets, until an operator has set those of the shop's topics.
  * If kafka_queue_is_topic is true, also sets *is_empty to whether the queue's topic is empty. */
 bool kafka_group_init(rd_kafka_t *consumer, const struct broker_topology *topology, bool *is_empty,
                       struct error *error);

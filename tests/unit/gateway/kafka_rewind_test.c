@@ -37,6 +37,7 @@ static struct fixture {
     int64_t count;
     int shortened;
     int searches;
+    bool is_reread; /* of the last event */
 } fixture;
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's name */
@@ -142,8 +143,7 @@ static int64_t duplicate_window_ms(void *context)
     return WINDOW_MS;
 }
 
-/* Connects as a member of an initialized group. A negative `offset` means that it has none. */
-static void open_at(int64_t offset)
+static void connect_gateway(void)
 {
     static const char *const queues[] = {TOPIC};
     const struct broker_topology topology = {.queue = GROUP,
@@ -154,6 +154,13 @@ static void open_at(int64_t offset)
                                              .duplicate_window_ms = duplicate_window_ms,
                                              .progress = &fixture.progress};
     struct error error;
+    fixture.broker = broker_open(fixture.address, &topology, &error);
+    assert_non_null(fixture.broker);
+}
+
+/* Connects as a member of an initialized group. A negative `offset` means that it has none. */
+static void open_at(int64_t offset)
+{
     rd_kafka_topic_partition_list_t *offsets = rd_kafka_topic_partition_list_new(2);
     rd_kafka_topic_partition_list_add(offsets, GROUP, 0)->offset = 0;
     if (offset >= 0) {
@@ -161,8 +168,7 @@ static void open_at(int64_t offset)
     }
     assert_int_equal(kafka_commit(fixture.admin, offsets), 0);
     rd_kafka_topic_partition_list_destroy(offsets);
-    fixture.broker = broker_open(fixture.address, &topology, &error);
-    assert_non_null(fixture.broker);
+    connect_gateway();
 }
 
 static int64_t committed_offset(void)
@@ -187,6 +193,7 @@ static uint64_t expect_event(int64_t offset)
     assert_int_equal(outcome, BROKER_DONE);
     assert_memory_equal(message->body.data, &offset, sizeof offset);
     const uint64_t number = message->number;
+    fixture.is_reread = message->is_reread;
     broker_message_free(message);
     return number;
 }
@@ -221,6 +228,37 @@ static void a_new_gateway_skips_nothing_from_the_last_hour_on(void **state)
     acknowledge(expect_event(2));
     assert_int_equal(committed_offset(), 3);
     assert_int_equal(fixture.shortened, 1);
+}
+
+static void an_event_from_the_future_does_not_begin_the_hour(void **state)
+{
+    (void)state;
+    send_event(INT64_C(-30) * 24 * 60);
+    send_event(180);
+    send_event(-5);
+    send_event(500);
+    open_at(10);
+    expect_event(2);
+    assert_int_equal(committed_offset(), 2);
+    expect_event(3);
+}
+
+static void the_next_gateway_knows_which_events_are_read_again(void **state)
+{
+    (void)state;
+    send_event(0);
+    send_event(0);
+    open_at(10);
+    acknowledge(expect_event(0));
+    assert_true(fixture.is_reread);
+    broker_close(fixture.broker);
+    buffer_clear(&fixture.progress);
+    send_event(0);
+    connect_gateway();
+    expect_event(1);
+    assert_true(fixture.is_reread);
+    expect_event(2);
+    assert_false(fixture.is_reread);
 }
 
 static void a_running_gateway_counts_from_its_last_event(void **state)
@@ -382,6 +420,8 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         WITH_BROKER(a_new_gateway_skips_nothing_from_the_last_hour_on),
+        WITH_BROKER(an_event_from_the_future_does_not_begin_the_hour),
+        WITH_BROKER(the_next_gateway_knows_which_events_are_read_again),
         WITH_BROKER(a_running_gateway_counts_from_its_last_event),
         WITH_BROKER(unacknowledged_events_are_not_skipped),
         WITH_BROKER(unacknowledged_events_before_the_lost_ones_are_not_committed),
