@@ -83,6 +83,7 @@ class Broker(Server):
         self.strangers = []  # are told as members of every group
         self.deaf = set()  # connections on which nothing is answered
         self.allows = lambda _topic: True  # the ACL
+        self.allows_new_topics = True
         self.is_before_4_9_4 = False
         self.pulls = []  # that wait for a message
         super().__init__(lock)
@@ -144,7 +145,7 @@ class Broker(Server):
         topics = [fields["topic"]] if "topic" in fields else []
         if code == HEARTBEAT:
             topics = [each["topic"] for consumer in json.loads(body).get("consumerDataSet", ()) for each in consumer["subscriptionDataSet"]]
-        if not all(map(self.allows, topics)):
+        if not all(map(self.allows, topics)) or (code == MAKE_TOPIC and not self.allows_new_topics):
             answer(connection, request, NO_PERMISSION)
             return
         if code == PULL:

@@ -6,20 +6,18 @@ A broker is slow to start, so one story serves several shops, each with its own 
 
 import json
 import re
-import shlex
 import subprocess
 
-import gateways  # noqa: F401 - first: it finds grpcio and the stubs
+import gateways  # first: it finds grpcio and the stubs
 
 # isort: split
 import harness
 import queue_cases
+import released
 import rocketmq
 from harness import wait_until
 from shops import new_order
 
-OWN_TOPICS = ("events", "answers", "changes", "unreadable", "position")
-GUIDE = (harness.SOURCES / "docs/guides/brokers.md").read_text()
 ADVICE = ("Start the missing broker", "holdfast-begun", "delete the group", 'Missing RocketMQ brokers")')
 
 
@@ -33,12 +31,20 @@ def make_topic(broker, topic, queues=1):
 
 
 class Shop:
-    def __init__(self, case):
+    def __init__(self, case, program=gateways.PROGRAM):
         self.case = case
         self.place = case.place = case.broker.new_place()
         self.group, self.position = f"{self.place.own}-events", f"{self.place.own}-position"
         self.product, self.sent = case.new_stock(100), 0
-        self.gateway = case.start_gateway()
+        self.gateway = case.new_gateway()
+        self.use(program)
+        self.gateway.start()
+        self.gateway.wait_ready()
+        case.wait_for_metrics(self.gateway, consuming=1, publishing=1)
+
+    def use(self, program):
+        """From the gateway's next start on."""
+        self.gateway.command[self.gateway.command.index("--address") - 1] = program
 
     def send(self, broker, count):
         for _ in range(count):
@@ -76,15 +82,14 @@ class Pair(queue_cases.QueueCase):
             self.wait_for_metrics(shop.gateway, events_total=1)
         return b
 
-    def write_the_marker(self, shop, b):
-        """Runs the guide's commands for an added broker."""
-        names = {"names-1:9876": b.names, "broker-b:10911": b.address, "broker-b": b.name}
-        names["holdfast-events"] = shop.group
-        create, send = re.findall(r"^mqadmin (.* names-1:9876 .*)", GUIDE, re.MULTILINE)
-        for command, success in ((create, "success"), (send, "SEND_OK")):
-            words = [names.get(word, word) for word in shlex.split(command)]
-            output = subprocess.check_output([*b.mqadmin(), *words], stderr=subprocess.STDOUT, text=True)
-            self.assertIn(success, output)
+    def wait_for_marker(self, shop, b):
+        def has_marker():
+            words = ["topicStatus", "-n", b.names, "-t", shop.group]
+            status = subprocess.check_output([*b.mqadmin(), *words], stderr=subprocess.STDOUT, text=True)
+            return re.search(rf"^{b.name} +0 +0 +1 ", status, re.MULTILINE)
+
+        wait_until(lambda: b.has_topic(shop.group), f"b lacks the topic; see {shop.gateway.log_path}", 60, 0.2)
+        wait_until(has_marker, f"b has no marker; see {shop.gateway.log_path}", 60)
 
     def continue_after_a_loss(self, shop, b):
         make_topic(b, shop.position)
@@ -110,34 +115,39 @@ class Pair(queue_cases.QueueCase):
         self.wait_for_metrics(shop.gateway, publishing=1)
 
     def test_the_first_broker_goes_away(self):
-        running, starting, lost, interrupted = shops = [Shop(self) for _ in range(4)]
+        starting, lost, interrupted = unmarked = [
+            Shop(self, released.gateway()) for _ in range(3)
+        ]  # it marks no broker
+        running = Shop(self)
         marked = Shop(self)  # none of this shop's event topics is on b
-        a, b = self.broker, self.add_broker(shops)
-        self.write_the_marker(marked, b)
-        for shop in (starting, lost, interrupted):
+        a, b = self.broker, self.add_broker([running, *unmarked])
+        for shop in (running, marked):
+            self.wait_for_marker(shop, b)
+        for shop in unmarked:
             shop.gateway.kill()
+            shop.use(gateways.PROGRAM)
         a.process.terminate()
         running.send(b, 25)
         a.end()
         running.send(b, 25)
-        for shop in (starting, lost, interrupted):
+        for shop in unmarked:
             shop.send(b, 20)
             shop.gateway.start()
-        for shop in shops:
+        for shop in unmarked:
             self.wait_for_advice(shop.gateway, *ADVICE)
         self.wait_for_advice(marked.gateway, f"no running broker has topic {marked.position}")
         self.continue_after_a_loss(lost, b)
         self.repeat_the_first_start(interrupted, b)
 
         a.start()
-        wait_until(lambda: a.has_topic(running.group), f"a does not return; see {a.directory}/log", 120, 0.5)
+        wait_until(lambda: a.has_topic(running.position), f"a does not return; see {a.directory}/log", 120, 0.5)
         for shop in (running, starting):
             shop.wait_until_sold()
             shop.restart()
             self.wait_for_metrics(shop.gateway, consuming=1, publishing=1)
-            self.assertEqual([name for name in OWN_TOPICS if b.has_topic(f"{shop.place.own}-{name}")], [])
+            self.assertFalse(b.has_topic(shop.position) or b.has_topic(f"{shop.place.own}-changes"))
         marked.gateway.kill()
-        marked.send(a, 3)
+        marked.send(a, 4)
         marked.gateway.start()
         marked.wait_until_sold()
         self.wait_for_metrics(marked.gateway, consuming=1, publishing=1)

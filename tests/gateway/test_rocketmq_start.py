@@ -40,6 +40,7 @@ class Start(queue_cases.QueueCase):
         self.b.leave()
         self.start_gateway().stop()
         self.b.runs = True
+        self.b.allows_new_topics = False  # so it gets no marker
         gateway = self.start_gateway()
         self.send(1)
         wait_until(lambda: self.b.offsets.get(OFFSET) == 1, "the gateway does not consume from b", 60)
@@ -249,15 +250,26 @@ class Start(queue_cases.QueueCase):
         self.send(2)
         self.wait_for_stock(self.product, 98, 0)
 
-    def test_an_added_broker_with_a_marker_and_none_of_the_shops_topics(self):
-        """The guide's recipe. Without the marker, the absence of a looks like a first start."""
+    def wait_for_marker(self):
+        wait_until(lambda: self.b.bodies(GROUP), "b gets no marker", 60)
+
+    def test_a_broker_that_refuses_the_marker_is_reported_and_gets_it_later(self):
+        gateway = self.add_b_after_the_first_start()
+        (first, *_) = gateway.log_events("broker has no marker")
+        self.assertIn(f"broker {self.b.name}", first["message"])
+        self.b.make(GROUP)
+        self.wait_for_marker()
+        self.assertEqual(gateway.log_events("waiting for the broker"), [])
+
+    def test_an_added_broker_with_none_of_the_shops_topics(self):
+        """Without its marker, the absence of a looks like a first start."""
         del self.b.topics[ORDERS]
         self.a.make(ORDERS)
         self.b.leave()
-        gateway = self.start_gateway()
-        self.b.make(GROUP)
-        self.b.put(GROUP, {}, tag=MARKER)
+        self.start_gateway().stop()
         self.b.runs = True
+        gateway = self.start_gateway()
+        self.wait_for_marker()
         self.a.leave()
         self.wait_for_advice(gateway, f"no running broker has topic {POSITION}")
         self.a.put(ORDERS, {"event": "OrderCreated", "order_id": new_order(), "sku": self.product, "quantity": 1})

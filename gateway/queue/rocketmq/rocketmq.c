@@ -195,7 +195,8 @@ static bool open_consumer(struct rocketmq *mq, const struct broker_topology *top
     /* An exclusive group needs no initialization, because it reads only the saved position of the
      * change feed. */
     return rocketmq_refresh_routes(mq, error) && rocketmq_send_heartbeats(mq, error) &&
-           (mq->is_exclusive || rocketmq_init_group(mq, count > 0, error));
+           (mq->is_exclusive || rocketmq_init_group(mq, count > 0, error)) &&
+           rocketmq_mark_brokers(mq, error);
 }
 
 static struct broker *open_rocketmq(const struct broker_address *address,
@@ -209,6 +210,7 @@ static struct broker *open_rocketmq(const struct broker_address *address,
     mq->on_denied = topology->on_denied;
     mq->on_deleted = topology->on_deleted;
     mq->on_shortened = topology->on_shortened;
+    mq->on_unmarked = topology->on_unmarked;
     mq->context = topology->context;
     if (connect_name_server(mq, error) && open_producer(mq, topology, error) &&
         (topology->queue == NULL || open_consumer(mq, topology, error))) {

@@ -79,6 +79,7 @@ static bool enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_
     message->free = rocketmq_free_message;
     message->number = mq->pulled_count;
     message->body = stored->body;
+    message->is_reread = stored->offset < from->reread_until;
     message->key = memory_strdup(mq->topics[from->topic].key);
     message->type = copy_text(tag);
     message->id = copy_text(id.len > 0 ? id : rocketmq_property(stored->properties, "UNIQ_KEY"));
@@ -365,7 +366,7 @@ static bool maintain_consumer(struct rocketmq *mq, struct error *error)
     const size_t servers_before = mq->server_count;
     if (now - mq->routes_refreshed_at >= ROUTE_REFRESH_S) {
         mq->routes_refreshed_at = now;
-        ok = rocketmq_refresh_routes(mq, error);
+        ok = rocketmq_mark_brokers(mq, error) && rocketmq_refresh_routes(mq, error);
     }
     if (ok && (now - mq->heartbeat_at >= HEARTBEAT_S || mq->server_count > servers_before)) {
         ok = rocketmq_send_heartbeats(mq, error);

@@ -64,6 +64,13 @@ struct pending_offset {
     int64_t next; /* the offset to commit when the message is acknowledged */
 };
 
+struct marked_broker {
+    uint64_t server_hash;
+    bool is_marked;
+    time_t retry_at; /* after a failure */
+    time_t pause_s;
+};
+
 struct rocketmq_message {
     struct broker_message message;
     struct buffer properties;
@@ -90,7 +97,10 @@ struct rocketmq {
     void (*on_denied)(void *context, const char *topic);
     void (*on_deleted)(void *context, const char *topic, uint64_t count); /* may be NULL */
     void (*on_shortened)(void *context, const char *topic);               /* may be NULL */
+    void (*on_unmarked)(void *context, const char *message);              /* may be NULL */
     void *context;
+    struct marked_broker marked[ROCKETMQ_SERVERS];
+    size_t marked_count;
     char client[40];   /* client id in the consumer group */
     bool is_exclusive; /* the group reads a single topic with a single queue */
     bool was_idle; /* the group's own topic had never held a message when the connection opened */
@@ -143,6 +153,14 @@ bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *erro
 /* Initializes a consumer group that has no marker at the current end of its topics, because the
  * shop has already processed the older events. */
 bool rocketmq_init_group(struct rocketmq *mq, bool has_marker, struct error *error);
+/* Writes the marker to every queue of the group's topic that the connection knows. */
+bool rocketmq_publish_marker(struct rocketmq *mq, struct error *error);
+
+/* ---- rocketmq_markers.c ---- */
+
+/* Writes the marker of an initialized group to the running brokers that lack it. Fails only if the
+ * name server does. */
+bool rocketmq_mark_brokers(struct rocketmq *mq, struct error *error);
 
 /* ---- rocketmq_group.c: consuming ---- */
 

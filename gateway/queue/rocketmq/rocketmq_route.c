@@ -181,11 +181,19 @@ static bool create_on_broker(const struct broker_address *address, const char *s
     return is_created || error_wrap(error, "topic %s does not exist and cannot be created", topic);
 }
 
-bool rocketmq_topic_create(struct rocketmq_link *name_server, const struct broker_address *address,
-                           const char *topic, bool has_one_queue, struct rocketmq_route *route,
+bool rocketmq_topic_add(const struct broker_address *address, const char *topic,
+                        struct rocketmq_route_entry *broker, struct error *error)
+{
+    broker->read_queues = QUEUES_PER_BROKER;
+    broker->write_queues = QUEUES_PER_BROKER;
+    return create_on_broker(address, broker->server, topic, QUEUES_PER_BROKER, error);
+}
+
+bool rocketmq_brokers_find(struct rocketmq_link *name_server, struct rocketmq_route *brokers,
                            struct error *error)
 {
     struct rocketmq_frame response;
+    *brokers = (struct rocketmq_route){0};
     if (!rocketmq_link_call(name_server, ROCKETMQ_GET_CLUSTER, json_object(), empty_body, 0,
                             &response, error)) {
         return false;
@@ -193,17 +201,29 @@ bool rocketmq_topic_create(struct rocketmq_link *name_server, const struct broke
     json_t *parsed = read_json(buffer_bytes(&response.body));
     const char *name;
     json_t *broker;
-    bool ok = true;
     json_object_foreach(json_object_get(parsed, "brokerAddrTable"), name, broker)
     {
-        const char *server = master_of(broker);
-        if (server != NULL && ok && (route->count == 0 || !has_one_queue)) {
-            int queues = has_one_queue ? 1 : QUEUES_PER_BROKER;
-            ok = create_on_broker(address, server, topic, queues, error);
-            add_route_entry(route, name, server, queues, queues);
+        if (master_of(broker) != NULL) {
+            add_route_entry(brokers, name, master_of(broker), 0, 0);
         }
     }
     json_decref(parsed);
     rocketmq_frame_free(&response);
+    return true;
+}
+
+bool rocketmq_topic_create(struct rocketmq_link *name_server, const struct broker_address *address,
+                           const char *topic, bool has_one_queue, struct rocketmq_route *route,
+                           struct error *error)
+{
+    struct rocketmq_route brokers;
+    const int queues = has_one_queue ? 1 : QUEUES_PER_BROKER;
+    bool ok = rocketmq_brokers_find(name_server, &brokers, error);
+    for (size_t i = 0; ok && i < brokers.count && (i == 0 || !has_one_queue); i++) {
+        const struct rocketmq_route_entry *broker = &brokers.items[i];
+        ok = create_on_broker(address, broker->server, topic, queues, error);
+        add_route_entry(route, broker->broker, broker->server, queues, queues);
+    }
+    rocketmq_route_free(&brokers);
     return ok && (route->count > 0 || error_set(error, "no RocketMQ broker is available"));
 }

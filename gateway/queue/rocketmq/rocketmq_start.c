@@ -98,7 +98,7 @@ static bool find_position_topic(const struct rocketmq *mq, bool *exists, struct 
 /* Records that the group is initialized, by publishing a message tagged ROCKETMQ_INIT_MARKER to
  * every queue of the topic that is named after the group. Every queue needs one, because any of the
  * topic's brokers may later be the only one running. */
-static bool publish_init_marker(struct rocketmq *mq, struct error *error)
+bool rocketmq_publish_marker(struct rocketmq *mq, struct error *error)
 {
     struct buffer properties = {0};
     bool ok = true;
@@ -122,7 +122,7 @@ static bool begin_at(struct rocketmq *mq, const int64_t *offsets, struct error *
     for (size_t i = 0; i < mq->source_count && ok; i++) {
         ok = rocketmq_set_offset(mq, &mq->sources[i], offsets[i], error);
     }
-    return ok && publish_init_marker(mq, error);
+    return ok && rocketmq_publish_marker(mq, error);
 }
 
 /* Another gateway may initialize the group meanwhile, and start accepting events. The end offsets
