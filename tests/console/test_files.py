@@ -74,7 +74,7 @@ class Uploading(harness.TestCase):
     def items(self) -> dict[str, tuple[str, str]]:
         return {row["sku"]: (row["item_name"], row["barcode"]) for row in self.rows("export", "items", "--json")}
 
-    def open_console(self, width: int = 1280, token: str = "") -> None:
+    def open_console(self, width: int = 1280, token: str = "", text: str = "Choose a file") -> None:
         self.page = Shared.chromium.open(f"http://{self.cluster.nodes[0].client_address}/#/import", width=width)
         self.addCleanup(self.page.tab.context.close)
         self.user = User(self.page, has_pointer=True)
@@ -84,8 +84,8 @@ class Uploading(harness.TestCase):
             self.page.press("Enter")
             self.page.wait("document.querySelector('nav') && document.querySelector('main h1')")
             self.page.complaints.clear()  # the login page has the status 401
-            self.user.visit("#/import", "Choose a file")
-        self.user.sees("Choose a file")
+            self.user.visit("#/import", text)
+        self.user.sees(text)
         self.user.keep_notices()
         self.page.run("localStorage.setItem('holdfast.actor', 'Ann')")
         self.addCleanup(lambda: self.assertEqual(self.page.complaints, []))
@@ -442,10 +442,10 @@ class Scoped(Uploading, AccessCase):
         self.apply()
         self.assertEqual((self.levels(), self.items()), ({"MUG@2": 13, "JUG@2": 7}, {}))
 
-    def test_a_reader_is_told_which_role_is_missing(self) -> None:
-        self.log_in("ray", Grant(role=Grant.READ))
-        self.choose(STOCK)
-        self.user.sees("requires the role stock")
+    def test_a_reader_is_offered_no_import(self) -> None:
+        self.set_user("ray", Grant(role=Grant.READ))
+        self.open_console(token=self.add_token("ray"), text="Not available with your role")
+        self.assertEqual(self.user.buttons(), [])
 
 
 if __name__ == "__main__":
