@@ -310,7 +310,8 @@ static bool raise_under_load(struct run *run, struct error *error)
     if (client == NULL) {
         return false;
     }
-    bool ok = hf_get_status(client, NULL, NULL, &status) == HF_OK ||
+    const char *node = nodes_endpoint(run->stage.nodes, nodes_nth_member(run->stage.nodes, 0));
+    bool ok = hf_get_status(client, node, NULL, &status) == HF_OK ||
               error_set(error, "cannot read the ledger version: %.300s", status->message);
     uint32_t version = status->ledger_version;
     hf_free(status);
