@@ -154,6 +154,7 @@ class Playground(unittest.TestCase):
     def test_a_browser_cannot_write_without_access_control(self):
         """This also shows that the requests arrive from outside."""
         self.arguments.command.remove("--access")
+        self.arguments.command.append("--no-access")
         self.start()
         headers = {"Content-Type": "application/json", "Origin": CONSOLE}
         request = urllib.request.Request(f"{CONSOLE}/holdfast.v1.Ledger/SetStock", b'{"sku":"A","onHand":1}', headers)
