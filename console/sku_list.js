@@ -1,5 +1,6 @@
 // Finds the distinct SKUs that begin with a prefix. ListStock returns a row for each warehouse of a SKU.
 import { read } from "./calls.js";
+import { MAX_PAGE_SIZE } from "./paging.js";
 
 /** For pages that have none of the user's stock levels. */
 const SPARE_PAGES = 10;
@@ -14,6 +15,11 @@ function tokenAfter(sku) {
   return bytes.map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
+/** A scoped user gets encrypted tokens, and may send no others (node/query/sealed_token.h). @param {string} token */
+function isSealed(token) {
+  return token.startsWith("s");
+}
+
 /**
  * Reads up to `count` SKUs that have a stock level, like readAll.
  * @param {string} skuPrefix @param {number} count @param {AbortSignal} [signal]
@@ -24,7 +30,7 @@ export async function readStockedSkus(skuPrefix, count, signal) {
   let next = "";
   let pages = 0;
   do {
-    const pageSize = count - skus.size;
+    const pageSize = isSealed(next) ? MAX_PAGE_SIZE : count - skus.size;
     /** @type {import('./messages.d.ts').ListStockResponse} */
     const { stocks, nextPageToken } = await read(
       "ListStock",
@@ -32,7 +38,8 @@ export async function readStockedSkus(skuPrefix, count, signal) {
       signal,
     );
     stocks.forEach(({ sku }) => skus.add(sku));
-    next = nextPageToken !== "" && stocks.length === pageSize ? tokenAfter(stocks[pageSize - 1].sku) : nextPageToken;
+    const canSkip = nextPageToken !== "" && !isSealed(nextPageToken) && stocks.length === pageSize;
+    next = canSkip ? tokenAfter(stocks[pageSize - 1].sku) : nextPageToken;
   } while (next !== "" && skus.size < count && ++pages < count + SPARE_PAGES);
-  return { rows: [...skus].map((sku) => ({ sku })), next };
+  return { rows: [...skus].slice(0, count).map((sku) => ({ sku })), next };
 }

@@ -213,6 +213,14 @@ class Chain(ShopCase):
         user.sees("web-milk0")
         self.assertEqual(len(self.calls["ListHistory"]), 1)
 
+    def test_a_scoped_user_finds_skus_that_fill_several_pages(self):
+        user = self.open_chain(ledger_pb2.Grant(role=ledger_pb2.Grant.READ, sku_prefix="47"))
+        self.execute(
+            "setStock", ({"sku": f"47-{i}", "warehouse": at, "onHand": 1} for i in range(13) for at in STORES[:70])
+        )
+        user.visit("#/search?q=47-", "47-9 70 warehouses")
+        self.assertEqual(user.page.run("document.querySelectorAll('main tbody tr').length"), 13)
+
     def test_the_search_stops_in_the_history_of_other_stores(self):
         grant = ledger_pb2.Grant(role=ledger_pb2.Grant.READ, sku_prefix="47")
         user = self.open_chain(grant, skus=20)
