@@ -43,9 +43,13 @@ static void on_connected(void *context, uint64_t peer_id, uint64_t incarnation,
                          const char *client_address)
 {
     struct peers *peers = context;
+    struct error error;
     refusals_remove(&peers->refusals, peer_id);
-    page_keys_peer_connected(&peers->page_keys, peer_id,
-                             transport_page_key(peers->transport, peer_id));
+    if (!page_keys_peer_connected(&peers->page_keys, peer_id,
+                                  transport_page_key(peers->transport, peer_id), &error)) {
+        error_wrap(&error, "cannot store the key of this peer's page tokens");
+        log_warning("access", LOG_NUMBER("peer", peer_id), LOG_TEXT("message", error.text));
+    }
     log_info("peer-connected", LOG_NUMBER("peer", peer_id), LOG_TEXT("client", client_address));
     if (!peers->core->is_abandoned) {
         core_peer_connected(peers->core, peer_id, incarnation);

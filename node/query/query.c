@@ -136,17 +136,24 @@ static int64_t later(int64_t a, int64_t b)
     return a > b ? a : b;
 }
 
-/* Replaces a sealed page_token in the decoded request with the token inside it. */
+/* Replaces a sealed page_token in the decoded request with the token inside it. A scoped caller
+ * may not choose a cursor: by bisection, the ends of its pages would reveal hidden keys. Reports
+ * have plain tokens, because the caller may read all their rows. */
 static bool unseal_page_token(const struct query *query, struct query_run *run, void *decoded)
 {
     const ProtobufCFieldDescriptor *field =
         protobuf_c_message_descriptor_get_field_by_name(query->request, "page_token");
-    if (field == NULL) {
+    if (field == NULL || query->run == query_run_get_report) {
         return true;
     }
     char **token = (char **)(void *)((char *)decoded + field->offset);
     if (sealed_token_has_format(*token)) {
         *token = sealed_token_open(run->arena, run->page_keys, *token, run->error);
+    } else if ((*token)[0] != '\0' && run->scoped_caller != NULL && run->page_keys != NULL &&
+               ledger_version(run->ledger) >= SEALED_TOKENS_REQUIRED_SINCE) {
+        return error_refuse(run->error, ERROR_ARGUMENT,
+                            "page_token was not issued to a user with a scope. Use the "
+                            "next_page_token of the previous response, or start the list again");
     }
     return *token != NULL;
 }

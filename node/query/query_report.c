@@ -78,7 +78,8 @@ bool query_check_get_report(const void *decoded, struct error *error)
         (request->until != NULL && query_time_ms(request->until) == 0)) {
         return error_set(error, "since and until must be after 1970; omit them for the defaults");
     }
-    return read_lead_time(request->lead_time, &lead_time_ms, error) &&
+    return page_token_check(request->page_token, error) &&
+           read_lead_time(request->lead_time, &lead_time_ms, error) &&
            check_max_age(request, error);
 }
 

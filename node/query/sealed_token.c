@@ -66,8 +66,8 @@ char *sealed_token_open(struct arena *arena, const struct page_keys *keys, const
         token = page_token_encode(arena, bytes_of(plain.data, len));
     } else {
         error_refuse(error, ERROR_ARGUMENT,
-                     "page_token is invalid, or comes from a node that this node has not reached "
-                     "since it started. Start the list again");
+                     "page_token is invalid, or comes from a node that this node has never "
+                     "reached. Start the list again");
     }
     buffer_free(&plain);
     return token;

@@ -13,6 +13,9 @@
 #include "access/page_keys.h"
 #include "requests/decode_arena.h"
 
+/* From this ledger version on, every node seals tokens, so scoped callers may send no others. */
+#define SEALED_TOKENS_REQUIRED_SINCE 7
+
 bool sealed_token_has_format(const char *token);
 char *sealed_token_make(struct arena *arena, const struct page_keys *keys, const char *token);
 /* Returns the token that was sealed, or NULL with ERROR_ARGUMENT. `keys` may be NULL. */

@@ -96,6 +96,38 @@ class HiddenOrders(TokensCase):
         self.restart(issuer, issuer.program)
         self.assertEqual(self.orders_from(issuer, token), OWN)
 
+    def test_a_node_that_restarts_while_the_issuer_is_down_accepts_its_token(self):
+        issuer, restarted, _ = self.cluster.nodes
+        token = self.first_token(issuer)
+        issuer.kill()
+        self.addCleanup(self.restart, issuer, issuer.program)
+        restarted.kill()
+        restarted.start()
+        self.cluster.wait_ready(60)
+        self.cluster.wait_caught_up(restarted, 60)
+        self.assertEqual(self.orders_from(restarted, token), OWN)
+
+    def test_a_scoped_user_cannot_choose_where_a_page_starts(self):
+        node = self.cluster.leader()
+        plain = call(node.stubs, "ListOrders", pageSize=1).next_page_token
+        with self.assertRaises(grpc.RpcError) as refused:
+            self.orders_from(node, plain)
+        self.assertEqual(refused.exception.code(), grpc.StatusCode.INVALID_ARGUMENT)
+        self.assertIn("not issued to a user with a scope", refused.exception.details())
+
+    def test_a_report_refuses_the_token_of_a_list(self):
+        node = self.cluster.leader()
+        with self.assertRaises(grpc.RpcError) as refused:
+            call(
+                self.as_store(node),
+                "GetReport",
+                kind="REPORT_KIND_STOCK",
+                warehouse=2,
+                pageToken=self.first_token(node),
+            )
+        self.assertEqual(refused.exception.code(), grpc.StatusCode.INVALID_ARGUMENT)
+        self.assertIn("page_token is invalid", refused.exception.details())
+
     def test_a_changed_token_is_refused(self):
         node = self.cluster.nodes[0]
         token = self.first_token(node)
@@ -117,11 +149,15 @@ class RollingUpgrade(TokensCase):
 
     def test_tokens_work_on_every_node_and_are_sealed_once_all_are_upgraded(self):
         earlier, nodes = released.holdfastd(), self.cluster.nodes
+        previous = call(self.as_store(nodes[0]), "ListOrders", pageSize=1, **LOCAL).next_page_token
         for changed, program in [*((node, harness.HOLDFASTD) for node in nodes), (nodes[0], earlier)]:
             self.restart(changed, program)
             is_upgraded = all(node.program != earlier for node in nodes)
+            for node in nodes:
+                if node.program != earlier:
+                    self.assertEqual(self.orders_from(node, previous), OWN[1:], "a list continues across the restart")
             for issuer in nodes:
-                token = call(self.as_store(issuer), "ListOrders", pageSize=1, **LOCAL).next_page_token
+                token = previous = call(self.as_store(issuer), "ListOrders", pageSize=1, **LOCAL).next_page_token
                 self.assertEqual(b"own-1".hex() not in token, is_upgraded)
                 for node in nodes:
                     self.assertEqual(self.orders_from(node, token), OWN[1:])
