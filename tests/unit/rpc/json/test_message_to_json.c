@@ -42,7 +42,7 @@ static void each_key_is_written(void **state)
                      "\"existed\":false,\"failedLines\":[],\"placedLines\":[],"
                      "\"backorderedLines\":[],\"adjustment\":0,\"correction\":0,"
                      "\"correctedLines\":[],\"nextSku\":\"\",\"nextWarehouse\":0,\"removedMarks\":"
-                     "0,\"lots\":[],\"endedLimits\":[]}");
+                     "0,\"lots\":[],\"endedLimits\":[],\"revived\":false}");
     Google__Protobuf__Timestamp expires_at = GOOGLE__PROTOBUF__TIMESTAMP__INIT;
     Holdfast__V1__FailedLine line = HOLDFAST__V1__FAILED_LINE__INIT;
     Holdfast__V1__FailedLine *lines[] = {&line, &line};
@@ -69,7 +69,7 @@ static void each_key_is_written(void **state)
         "\"expiresAt\":\"2026-12-23T10:00:00.005Z\",\"failedLines\":[" LINE "," LINE
         "],\"placedLines\":[],\"backorderedLines\":[],\"adjustment\":0,\"correction\":0,"
         "\"correctedLines\":[],\"nextSku\":\"\",\"nextWarehouse\":0,\"removedMarks\":0,\"lots\":[],"
-        "\"endedLimits\":[]"
+        "\"endedLimits\":[],\"revived\":false"
         "}");
 }
 
