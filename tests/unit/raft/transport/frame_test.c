@@ -482,6 +482,7 @@ static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
     struct hello hello;
     memset(&hello, 0xff, sizeof hello);
     hello.succeeds_caller = hello.replaces_predecessor = hello.is_fenced = true;
+    hello.page_key.is_set = true;
     hello.is_outdated = false;
     memset(hello.client_address, 'a', LIMIT_ADDRESS_BYTES);
     hello.client_address[LIMIT_ADDRESS_BYTES] = '\0';
