@@ -216,7 +216,7 @@ async function planImport(form, data, onDone) {
   if (entries.length === 0) {
     const reasons = [...omissions, unreadAvailable(reading)].filter(Boolean);
     const isExport = levels.some(({ exported }) => exported);
-    const usual = isExport ? "The file has no edits that the ledger lacks." : "The ledger already matches this file.";
+    const usual = isExport ? "The file has no edits to apply." : "The ledger already matches this file.";
     throw new Slip(`There is nothing to import. ${reasons.join(" ") || usual}`);
   }
   return {
