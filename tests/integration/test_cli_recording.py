@@ -356,6 +356,26 @@ class Recording(CommandCase):
         self.given("order cancel #2 --yes", "order cancel #2")
         self.assert_stock(on_hand=10)
 
+    def test_cancelling_a_sale_that_later_observations_left_out(self) -> None:
+        self.given("stock set A 9", "order sell #1 A=2", "order sell #2 A=1", "order sell #3 A=1")
+        self.given("stock set A 5", "order cancel #1")  # agrees with the ledger
+        self.given("stock set A 8", "stock set A 7", "order cancel #2")  # lags, and catches up
+        self.given("stock adjust A +5 --reason RECEIVE", "stock set A 12", "order cancel #3")
+        self.assert_stock(on_hand=13)
+
+    def test_cancelling_a_sale_that_a_count_has_put_back(self) -> None:
+        self.given("stock set A 9", "order sell #o A=2", "count open #c A", "count submit #c A=9", "count post #c")
+        self.given("stock set A 9")
+        self.stopped("order cancel #o", "counted twice")
+
+    def test_cancelling_a_sale_whose_shortfall_was_replaced(self) -> None:
+        self.given("stock set A 0", "order sell #o A=2 --force", "stock set A 0")
+        self.stopped("order cancel #o", "counted twice")
+
+    def test_cancelling_a_late_sale_that_an_observation_included(self) -> None:
+        self.given("stock set A 0 --as-of 3h", "stock set A 0 --as-of 1h", "order sell #o A=2 --occurred-at 2h")
+        self.stopped("order cancel #o", "counted twice")
+
     def test_a_delivery_is_entered_twice(self) -> None:
         ship, receive = "transfer ship #po A=5 --to 1 --from-outside", "transfer receive #po"
         first = (f"{ship} --request-id #ship", f"{receive} --request-id #receive")

@@ -15,20 +15,46 @@ static bool is_sold(const hf_v1_order_line *line)
     return line->deducted > line->returned;
 }
 
-/* Returns the time of the first row of `history` that sold units of the stock level before its
+/* Returns the time of the order's earliest sale from the stock level if that was before the level's
  * newest observation, or 0. */
 static int64_t sold_before_observation(const hf_v1_list_history_response *history,
                                        const hf_v1_stock *stock)
 {
+    int64_t earliest_ms = stock->observed_at_ms;
     for (size_t i = 0; i < history->count; i++) {
         const hf_v1_history_row *row = history->items[i];
         int64_t sold_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
         if (row->op == HF_OP_DEDUCT && row->warehouse == stock->warehouse &&
-            strcmp(row->sku, stock->sku) == 0 && sold_ms < stock->observed_at_ms) {
-            return sold_ms;
+            strcmp(row->sku, stock->sku) == 0 && sold_ms < earliest_ms) {
+            earliest_ms = sold_ms;
         }
     }
-    return 0;
+    return earliest_ms < stock->observed_at_ms ? earliest_ms : 0;
+}
+
+/* Sets *is_raised if the corrections since since_ms add up to a gain. Otherwise no observation has
+ * put the sold units back, as with a feed that agrees with the ledger. */
+static hf_verdict find_gain(struct subject *subject, const hf_v1_stock *stock, int64_t since_ms,
+                            bool *is_raised)
+{
+    struct cli *cli = subject->connection;
+    const hf_v1_sum_history_request filter = {.size = sizeof filter,
+                                              .sku = stock->sku,
+                                              .warehouse = stock->warehouse,
+                                              .since_ms = since_ms};
+    hf_v1_sum_history_response *sums;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_sum_history(cli->client, &filter, NULL, &sums));
+    bool has_sums = subject_accept(subject, verdict, sums->message) && sums->count > 0;
+    int64_t gain = 0;
+    for (size_t i = 0; has_sums && i < sums->items[0]->kinds_count; i++) {
+        const hf_v1_kind_sum *sum = sums->items[0]->kinds[i];
+        if (sum->op == HF_OP_SET || sum->op == HF_OP_COUNT || sum->op == HF_OP_CORRECTION) {
+            gain += sum->on_hand_change;
+        }
+    }
+    *is_raised = gain > 0;
+    hf_free(sums);
+    return verdict;
 }
 
 /* Returns true if there is no need to look at more stock levels. */
@@ -39,23 +65,27 @@ static bool check_levels(struct subject *subject, const hf_v1_list_history_respo
     hf_stock_list *list;
     hf_verdict verdict = CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &list));
     subject_accept(subject, verdict, list->message);
-    bool is_done = verdict < 0;
-    for (size_t i = 0; !is_done && i < list->count; i++) {
+    bool is_raised = false;
+    for (size_t i = 0; verdict >= 0 && !is_raised && i < list->count; i++) {
         const hf_v1_stock *stock =
             list->items[i].verdict == HF_OK ? hf_stock_message_at(list, i) : NULL;
         int64_t sold_ms = stock != NULL ? sold_before_observation(history, stock) : 0;
-        if (sold_ms != 0) {
+        if (sold_ms == 0) {
+            continue;
+        }
+        verdict = find_gain(subject, stock, sold_ms, &is_raised);
+        if (is_raised) {
             char time[READABLE_BYTES];
             subject_object(subject,
-                           "%s in warehouse %" PRIu32 " was set or counted after the sale, so the "
-                           "units may be counted twice. If that quantity left them out, add --yes. "
-                           "If it included them, give the time of the sale: --occurred-at \"%s\"",
+                           "%s in warehouse %" PRIu32 " was set or counted higher after the sale, "
+                           "so the units may be counted twice. If that quantity left them out, add "
+                           "--yes. If it included them, give the time of the sale: --occurred-at "
+                           "\"%s\"",
                            stock->sku, stock->warehouse, readable_time(sold_ms, time));
-            is_done = true;
         }
     }
     hf_free(list);
-    return is_done;
+    return verdict < 0 || is_raised;
 }
 
 static void check_observations(struct subject *subject, const hf_v1_order *order)

@@ -5,7 +5,7 @@
 #include "subject.h"
 
 /* Objects if the cancellation would restock units that have shipped, or that a later observation
- * may already include. */
+ * may already have put back. */
 void check_cancellation(struct subject *subject);
 
 #endif
