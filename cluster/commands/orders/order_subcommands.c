@@ -322,10 +322,12 @@ static bool check_return(struct cli *cli)
     if (request.command.line_count > 0) {
         return cli_usage_error(cli, "--all cannot be used with lines; omit one of them");
     }
-    if (!cli_connect(cli) || !cli_split_endpoints(cli, &endpoints)) {
+    struct cli *connection = cli->collector != NULL ? cli->collector->cli : cli;
+    if (!cli_connect(connection) || !cli_split_endpoints(connection, &endpoints)) {
+        cli->exit_code = connection->exit_code;
         return false;
     }
-    request.all = !may_refuse_all(cli, &endpoints);
+    request.all = !may_refuse_all(connection, &endpoints);
     endpoints_free(&endpoints);
     return true;
 }
