@@ -7,6 +7,7 @@ import secrets
 import time
 
 from aged_shop import lines_of
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from probed_node import api, command
 
 # isort: split
@@ -14,6 +15,7 @@ import harness
 
 TIMEOUT_S = 120
 BATCH_ORDERS = 400
+NOTE_HEADER_BYTES = 28
 USERS = ("admin", "scoped")
 
 
@@ -51,6 +53,16 @@ def send(ledger, commands, batch=1000):
 def read(method, **fields):
     request = getattr(api, method + "Request")(**fields)
     return lambda ledger: getattr(ledger, method)(request, timeout=TIMEOUT_S)
+
+
+def with_decrypted_token(node, reply):
+    """A scoped user's page token has a random nonce, so replies are compared by the cursor inside it."""
+    token = getattr(reply, "next_page_token", "")
+    if token.startswith("s"):
+        key = (node.data / "page-key").read_bytes()[NOTE_HEADER_BYTES:][:32]
+        sealed = bytes.fromhex(token[1:])
+        reply.next_page_token = AESGCM(key).decrypt(sealed[:12], sealed[12:], None).hex()
+    return reply
 
 
 def watch(events, **fields):

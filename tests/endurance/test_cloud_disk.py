@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from aged_shop import lines_of
 from cloud_disk import MAX_TURN_READS, CloudDisk, slow_work, wait_until_idle
-from cloud_shop import TIMEOUT_S, USERS, CloudShop, add_user, as_admin, read, secure, send, watch
+from cloud_shop import TIMEOUT_S, USERS, CloudShop, add_user, as_admin, read, secure, send, watch, with_decrypted_token
 from probed_node import HOUR, api, command, metric
 
 # isort: split
@@ -83,7 +83,7 @@ class ColdNode(harness.TestCase):
                     cold = call(ledger)
                     self.assert_loop_was_spared()
                     self.disk.warm()
-                    self.assertEqual(cold, call(ledger))
+                    self.assertEqual(*(with_decrypted_token(self.node, reply) for reply in (cold, call(ledger))))
                     self.assertEqual(slow_work(self.node, "read"), 1)
 
     def test_watch(self):

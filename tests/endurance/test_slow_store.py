@@ -5,7 +5,7 @@ import aged
 import aged_reads
 from aged_shop import Shop, lines_of
 from cloud_disk import MAX_TURN_READS, CloudDisk, slow_work, wait_until_idle
-from cloud_shop import TIMEOUT_S, CloudShop, add_user, read, secure
+from cloud_shop import TIMEOUT_S, CloudShop, add_user, read, secure, with_decrypted_token
 from probed_node import HOUR, api, command
 
 # isort: split
@@ -38,7 +38,7 @@ def lengthen_lists(probed, shop):
         )
 
 
-def outcome(ledger, method, fields):
+def outcome(node, ledger, method, fields):
     """Returns the reply or the refusal, without the fields that follow the node's progress."""
     request = getattr(api, aged_reads.METHODS[method].input_type.name)(**fields)
     try:
@@ -50,19 +50,19 @@ def outcome(ledger, method, fields):
         return error.details()
     for name in {"log_index", "age"} & set(reply.DESCRIPTOR.fields_by_name):
         reply.ClearField(name)
-    return reply
+    return with_decrypted_token(node, reply)
 
 
 class SlowStore(harness.TestCase):
-    def compare(self, disk, ledger, method, fields):
+    def compare(self, node, disk, ledger, method, fields):
         disk.blocks_at_sample = NEVER
         disk.samples = 0
-        expected = outcome(ledger, method, fields)
+        expected = outcome(node, ledger, method, fields)
         samples = disk.samples
         for point in sorted({*range(2, min(samples + 3, 16)), *range(16, samples, samples // 11 + 1)}):
             disk.samples = 0
             disk.blocks_at_sample = point
-            self.assertEqual(outcome(ledger, method, fields), expected, f"given up at sample {point}")
+            self.assertEqual(outcome(node, ledger, method, fields), expected, f"given up at sample {point}")
 
     def check_closed_orders(self, disk, ledger):
         """With every page given up, the list still equals the sorted full list."""
@@ -112,7 +112,7 @@ class SlowStore(harness.TestCase):
                     method = name.split()[0]
                     before = slow_work(probed.node, "read")
                     for ledger in (probed.node.stubs.ledger, scoped.ledger):
-                        self.compare(disk, ledger, method, fields)
+                        self.compare(probed.node, disk, ledger, method, fields)
                     if slow_work(probed.node, "read") > before:
                         moved.add(method)
             self.assertLessEqual(aged_reads.all_reads() - moved, STAY)
