@@ -69,6 +69,7 @@ static void assert_result(const Holdfast__V1__CommandResult *message,
     assert_int_equal(message->log_position, result->log_position);
     assert_int_equal(message->order_state, result->order_state);
     assert_int_equal(message->existed, result->existed);
+    assert_int_equal(message->revived, result->revived);
     assert_int_equal(message->expires_at != NULL, result->expires_at_ms != 0);
     if (message->expires_at != NULL) {
         assert_int_equal(message->expires_at->seconds, result->expires_at_ms / 1000);
@@ -168,6 +169,7 @@ static void a_full_result_is_read_as_it_was(void **state)
         .log_position = 300,
         .order_state = ORDER_RELEASED,
         .existed = true,
+        .revived = true,
         .expires_at_ms = START_MS,
         .failed_lines = failed,
         .failed_line_count = 2,
