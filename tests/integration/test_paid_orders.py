@@ -220,7 +220,7 @@ class Confirm(ImportCase):
         for order, commands, message, can_reacquire in (
             ("a", ["reserve a CUP=2", "deduct a"], "is already deducted and", False),
             ("b", ["reserve b CUP=2", "release b CUP=1", "deduct b"], "is already deducted in part", False),
-            ("c", ["sell c CUP=2", "return c"], "is RETURNED", False),
+            ("c", ["sell c CUP=2", "return c --all"], "is RETURNED", False),
             ("d", ["reserve d CUP=2", "reserve next CUP=2 --replaces d"], "is RELEASED", False),
             ("e", ["release e"], "is RELEASED", False),
             ("f", ["reserve f CUP=2", "release f"], "is RELEASED", True),
