@@ -116,7 +116,7 @@ func checkLines(request proto.Message) error {
 	case *holdfastv1.ReleaseRequest, *holdfastv1.DeductRequest, *holdfastv1.ReturnOrderRequest, *holdfastv1.ReceiveTransferRequest,
 		*holdfastv1.OpenCountRequest, *holdfastv1.PostCountRequest:
 		if lines := request.(interface{ GetLines() []*holdfastv1.Line }).GetLines(); lines != nil && len(lines) == 0 {
-			return errors.New("the list of lines is empty; leave it nil to select all lines")
+			return errors.New("the list of lines is empty; leave it nil to select all lines, or call ReturnOrderAll for a return")
 		}
 	case *holdfastv1.ExecuteRequest:
 		for _, each := range request.Commands {

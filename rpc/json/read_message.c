@@ -230,7 +230,8 @@ static const char *problem_of(const struct decoder *decoder, const ProtobufCMess
     if (field->label == PROTOBUF_C_LABEL_REPEATED) {
         bool is_empty = supplied->is_set && supplied->begin == supplied->end;
         return is_empty && !rules->allows_defaults && is_required(decoder, type, field)
-                   ? "must not be empty; omit it to select all, or skip the request to select none"
+                   ? "must not be empty; to select all, omit it (a return sets all instead), or "
+                     "skip the request to select none"
                    : NULL;
     }
     if (supplied->is_set) {

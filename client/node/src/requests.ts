@@ -89,7 +89,7 @@ function checkAbsence(method: string, request: Fields): void {
   }
   const hasNoLines = Array.isArray(request["lines"]) && request["lines"].length === 0;
   if (ALL_IF_ABSENT.has(method) && hasNoLines && !isWholeMessage(method, request)) {
-    throw new TypeError("lines is empty. To select all lines, omit it.");
+    throw new TypeError("lines is empty. To select all lines, omit it, or use returnOrderAll for a return.");
   }
 }
 

@@ -107,7 +107,7 @@ def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
         if isinstance(fields.get(mark), bool):  # 0 would put the marked units back on sale
             raise errors.Invalid(f"{kind}: {mark} must be an int, not {fields[mark]}")
     if kind in _LINES_OR_ABSENT and lines is not None and not lines:
-        raise errors.Invalid(f"{kind}: lines is empty. To select all lines, omit it.")
+        raise errors.Invalid(f"{kind}: lines is empty. To select all lines, omit it, or use return_order_all for a return.")
     if kind == "submit_count":
         _require_quantities(lines, f"{kind}: every line requires a quantity")
     for name in ("purchase_limits", "lots"):

@@ -44,8 +44,8 @@ static void absence_is_not_zero(void **state)
 static void an_empty_list_is_not_all(void **state)
 {
     (void)state;
-    static const char refused[] =
-        "lines: must not be empty; omit it to select all, or skip the request to select none";
+    static const char refused[] = "lines: must not be empty; to select all, omit it (a return sets "
+                                  "all instead), or skip the request to select none";
     static const ProtobufCMessageDescriptor *const types[] = {
         &holdfast__v1__release_request__descriptor,
         &holdfast__v1__deduct_request__descriptor,

@@ -359,9 +359,9 @@ static void lists_that_must_not_be_empty(void **state)
     static const struct json_requirement needs[] = {{RESERVE, NULL, "lines", NULL}, {0}};
     struct buffer wire = {0};
     struct error error;
-    assert_not_read(
-        RESERVE, needs, BYTES_LITERAL("{\"lines\": []}"),
-        "lines: must not be empty; omit it to select all, or skip the request to select none");
+    assert_not_read(RESERVE, needs, BYTES_LITERAL("{\"lines\": []}"),
+                    "lines: must not be empty; to select all, omit it (a return sets all instead), "
+                    "or skip the request to select none");
     assert_true(message_from_json_checked(RESERVE, &(struct json_rules){.needs = needs},
                                           BYTES_LITERAL("{}"), &wire, &error));
     assert_true(message_from_json_checked(RESERVE, &(struct json_rules){.needs = needs},
