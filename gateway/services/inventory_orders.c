@@ -239,7 +239,7 @@ static void report_unlisted_goods(struct job *job, const hf_order *order)
         if (omitted.count > 0) {
             listed_lines_report(job_method_name(job), order->order_id, omitted.lines,
                                 "the call lists only a part of the order, but all of it was sold. "
-                                "Call Reback for the goods that were not paid before Sell");
+                                "Before Sell, call Reback for the goods that were not paid");
         }
         free(omitted.lines);
     }
