@@ -14,16 +14,23 @@ struct suspect {
 
 /* ---- reading ---- */
 
-static bool is_status_heading(struct bytes heading)
+/* A block on buying an item does not stop its sale. */
+static bool is_status_of_units(struct bytes heading)
 {
-    return column_matches(heading, COLUMN_NAMES("*status", "state", "*状态", "recalled"));
+    return column_matches(heading, COLUMN_NAMES("*status", "state", "*状态", "recalled")) &&
+           !column_matches(heading, COLUMN_NAMES("*supplier*", "*vendor*", "*purchas*", "*procure*",
+                                                 "reorder*", "*replenish*", "*供应商*", "*采购*"));
 }
 
+/* Some dates end something else, and others come before the expiry of units that are still good. */
 static bool is_expiry_of_units(struct bytes heading)
 {
     return lot_columns_is_expiry_heading(heading) &&
            !column_matches(heading, COLUMN_NAMES("*price*", "*promo*", "*discount*", "*offer*",
-                                                 "*listing*", "*warranty*", "*contract*"));
+                                                 "*listing*", "*warranty*", "*contract*",
+                                                 "*coupon*", "saleexpir*", "reservation*")) &&
+           !column_matches(heading, COLUMN_NAMES("*alert*", "*warning*", "*remind*", "*check*",
+                                                 "*起", "*起始*", "*开始*", "*预警*"));
 }
 
 static void find_suspects(struct stock_reader *reader)
@@ -40,8 +47,8 @@ static void find_suspects(struct stock_reader *reader)
             column_is_ignored(&reader->import->form->choices, names.each[i])) {
             continue;
         }
-        struct suspect suspect = {i, is_status_heading(names.each[i]) ? UNSELLABLE_BLOCKED
-                                                                      : UNSELLABLE_EXPIRED};
+        struct suspect suspect = {i, is_status_of_units(names.each[i]) ? UNSELLABLE_BLOCKED
+                                                                       : UNSELLABLE_EXPIRED};
         if (suspect.cause == UNSELLABLE_BLOCKED || is_expiry_of_units(names.each[i])) {
             buffer_append(&reader->unsellable.suspects, &suspect, sizeof suspect);
         }
