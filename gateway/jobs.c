@@ -525,6 +525,9 @@ void job_send(struct job *job, const hf_request *request, job_answer answer)
 
 const hf_results *job_execute(struct job *job, hf_request *request)
 {
+    if (job->trace_parent[0] != '\0') {
+        request->command.trace_id = job->trace_parent;
+    }
     if (!job_apply_occurred_at(job, request)) {
         return NULL;
     }

@@ -9,6 +9,7 @@
 
 #include <stdlib.h>
 
+#include "batch_failure.h"
 #include "failure_log.h"
 #include "shop_values.h"
 
@@ -59,7 +60,8 @@ static bool is_refusal(const hf_result *result)
 static void undo_part(struct job *job, const struct reback *reback, struct listed_lines part)
 {
     const hf_result *result = send_part(job, HF_RELEASE, reback->order_id, part);
-    if (reback->returns_sold && is_refusal(result)) {
+    /* A mismatch, as from another occurred-at, hides whether the first attempt has released it. */
+    if (reback->returns_sold && is_refusal(result) && result->verdict != HF_IDEMPOTENCY_MISMATCH) {
         result = send_part(job, HF_RETURN_ORDER, reback->order_id, part);
     }
     if (is_refusal(result)) {
@@ -71,22 +73,78 @@ static void undo_part(struct job *job, const struct reback *reback, struct liste
     }
 }
 
-static void undo_listed(struct job *job, const struct reback *reback, const hf_order *order)
+static void report_listing(struct job *job, const struct reback *reback, const char *message)
+{
+    const hf_line *first = reback->goods.items;
+    listed_lines_report(job_method_name(job), reback->order_id,
+                        &(hf_failed_line){.sku = first->sku, .requested = first->quantity},
+                        message);
+}
+
+/* `is_released` means that this call has already released the whole order. */
+static void undo_listed(struct job *job, const struct reback *reback, const hf_order *order,
+                        bool is_released)
 {
     bool is_whole;
     struct listed_lines part = listed_lines_select(reback->goods, order, &is_whole);
     if (is_whole) {
         reback->undo_order(job, order);
+    } else if (is_released) {
+        report_listing(job, reback,
+                       "the call arrived together with its order, so all of it was released. A "
+                       "payment of the order will be refused");
+        job_reply_empty(job);
     } else if (part.count > 0) {
         undo_part(job, reback, part);
     } else {
-        const hf_line *first = reback->goods.items;
-        listed_lines_report(job_method_name(job), reback->order_id,
-                            &(hf_failed_line){.sku = first->sku, .requested = first->quantity},
-                            "the order has none of the listed goods, so nothing was changed");
+        report_listing(job, reback,
+                       "the order has none of the listed goods, so nothing was changed");
         job_reply_empty(job);
     }
     free(part.items);
+}
+
+/* Closes an order that did not exist when it was read. Unlike Cancel, this command is refused if
+ * the order has been sold or paid since. Returns NULL if it has failed the job. */
+static const hf_result *close_unpaid(struct job *job, const char *order_id)
+{
+    hf_request request = HF_REQUEST(HF_RELEASE);
+    request.command.order_id = order_id;
+    request.unless_confirmed = true;
+    const hf_results *results = job_execute(job, &request);
+    if (results != NULL &&
+        failure_is_unsupported(results->items[0].verdict, batch_failure_message(results))) {
+        request.unless_confirmed = false; /* the flag needs ledger version 5 */
+        results = job_execute(job, &request);
+    }
+    if (results != NULL && results->items[0].verdict < 0) {
+        job_refuse_result(job, &results->items[0]);
+        return NULL;
+    }
+    return results != NULL ? &results->items[0] : NULL;
+}
+
+/* The call has overtaken its order, which may arrive at any moment. */
+static void undo_unknown(struct job *job, const struct reback *reback, const hf_order *unknown)
+{
+    const hf_result *closed = close_unpaid(job, reback->order_id);
+    if (closed == NULL) {
+        return;
+    }
+    if (closed->verdict == HF_OK && !closed->existed) {
+        reback->undo_order(job, unknown);
+        return;
+    }
+    hf_order *order;
+    hf_verdict read = hf_get_order(job_client(job), reback->order_id, job_options(job), &order);
+    if (read == HF_OK) {
+        undo_listed(job, reback, order, closed->verdict == HF_OK && !closed->replayed);
+    } else if (read > 0 && closed->verdict != HF_OK) { /* it was refused for another reason */
+        job_refuse_result(job, closed);
+    } else {
+        job_refuse(job, read, order->message);
+    }
+    hf_free(order);
 }
 
 void shop_reback(struct job *job, const struct reback *reback)
@@ -103,10 +161,12 @@ void shop_reback(struct job *job, const struct reback *reback)
     hf_verdict read = hf_get_order(job_client(job), reback->order_id, job_options(job), &order);
     if (read < 0) {
         job_refuse(job, read, order->message);
-    } else if (read != HF_OK || reback->goods.count == 0) {
+    } else if (reback->goods.count == 0) {
         reback->undo_order(job, order);
+    } else if (read == HF_OK) {
+        undo_listed(job, reback, order, false);
     } else {
-        undo_listed(job, reback, order);
+        undo_unknown(job, reback, order);
     }
     hf_free(order);
 }

@@ -3,6 +3,7 @@
 
 import concurrent.futures
 import random
+import time
 
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
@@ -63,6 +64,16 @@ class Calls(ShopCase):
         order, a, _ = self.new_order(INVENTORY + "Lock")
         self.assertEqual((order.goods(REBACK, [(a, 1)]), order.event("OrderPaid")), (200, "StockDeducted"))
         self.assertEqual((order.goods(REBACK, [(a, 1)]), order.taken()), (200, [(2, 0), (2, 0)]))
+
+    def test_a_retry_with_another_time_restocks_nothing(self):
+        order, a, _ = self.new_order(INVENTORY + "Lock")
+
+        def reback(age_ms):
+            body = {"orderSn": order.id, "goodsInfo": [{"goodsId": a, "num": 1}]}
+            return self.shop.http("POST", REBACK, body, {"occurred-at": str(int(time.time() * 1000) - age_ms)})[0]
+
+        self.assertEqual((reback(1000), order.event("OrderPaid")), (200, "StockDeducted"))
+        self.assertEqual((reback(0) == 200, order.taken()), (False, [(2, 0), (2, 0)]))
 
     def test_a_part_that_overtakes_its_sale_closes_the_order(self):
         order, a, _ = self.new_order()
