@@ -5,6 +5,7 @@ import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import harness
+from harness import wait_until
 from listed_orders import EVENTS, Order, wait_until_acknowledged
 from shops import TOPIC, Shop
 
@@ -64,6 +65,28 @@ class Identity(harness.TestCase):
         order = orders[0][0]
         order.publish("Refund", [(order.products[0], 1)], event_id="first")
         self.assertEqual((shop.results(order.id, 7)[6], order.taken()), ("StockReturned", [(3, 0)]))
+
+    def test_a_failed_event_stays_failed_when_another_gateway_continues_the_reading(self):
+        shop = Shop(self, "--events-wait", "1s", events=EVENTS)
+        order, queue = Order(shop, 5), (TOPIC, 0)
+        part = [(order.products[0], 1)]
+        shop.drain()
+        self.assertEqual(order.event("Refund", part, event_id="first"), "ORDER_NOT_FOUND")
+        order.event("OrderCreated", order.all)
+        order.event("Refund", part, event_id="second")
+        shop.drain()
+        wait_until_acknowledged(shop)
+        shop.gateway.kill()
+        with shop.broker.lock:
+            shop.broker.queues[queue].pop()
+            shop.broker.withheld[queue] = 3
+        shop.gateway.start()
+        wait_until(lambda: shop.broker.offsets["holdfast-events", queue] == 1, "the queue is not read again", 60)
+        shop.gateway.kill()
+        shop.broker.withheld[queue] = 0
+        shop.gateway.start()
+        shop.results(order.id, 6)
+        self.assertEqual(order.taken(), [(4, 0)])
 
     def test_an_event_that_succeeded_after_its_wait_succeeds_when_it_is_read_again(self):
         shop = Shop(self, "--events-wait", "10m", events=EVENTS)
