@@ -239,6 +239,15 @@ class LostOffsets(PartitionCase):
         gateway.stop()
         self.assertEqual(self.start_gateway().log_events("waiting for the broker"), [])
 
+    def test_a_gateway_that_has_published_no_result_waits_too(self):
+        self.start_gateway().stop()
+        kafka_admin.delete_group(self.broker.admin_address, self.group["group.id"])
+        self.send(5)
+        gateway = self.new_gateway()
+        gateway.start()
+        self.wait_for_advice(gateway, f"--topic {self.place.events}", "--reset-offsets")
+        self.assertEqual(gateway.log_events("first start on Kafka"), [])
+
 
 class Healthy(PartitionCase):
     """The events are old, so that a search by time would skip them."""

@@ -380,7 +380,35 @@ static bool keep_chosen_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_l
     return ok;
 }
 
-/* A group without offsets is not new if a gateway has published results. */
+/* Sets *exists if the topic that marks a group as started exists. Unlike the group's offsets, it
+ * never expires. With `creates`, a missing one is created. */
+static bool find_start_marker(rd_kafka_t *handle, const char *group, bool creates, bool *exists,
+                              struct error *error)
+{
+    struct required_topics marker = {.compacted = 0}; /* so that it has one partition */
+    bool missing[MAX_GATEWAY_TOPICS];
+    size_t count = 0;
+    kafka_stream_name(append_name(&marker), group, "started");
+    bool ok = find_missing(handle, &marker, missing, &count, error) &&
+              (count == 0 || !creates || create_missing(handle, &marker, missing, error));
+    *exists = ok && count == 0;
+    buffer_free(&marker.names[0]);
+    return ok;
+}
+
+/* The marker is optional, because the gateway's user may not be allowed to create topics. */
+static void mark_started(rd_kafka_t *handle, const char *group)
+{
+    bool existed;
+    struct error why;
+    if (!find_start_marker(handle, group, true, &existed, &why)) {
+        error_wrap(&why, "until the first result is published, lost offsets would look like a "
+                         "first start, unless you create this topic");
+        log_warning("broker has no marker", LOG_TEXT("message", why.text));
+    }
+}
+
+/* A group without offsets is not new if it has a marker, or a gateway has published results. */
 static bool check_has_run(rd_kafka_t *consumer, const struct broker_topology *topology,
                           bool *has_run, struct error *error)
 {
@@ -392,7 +420,7 @@ static bool check_has_run(rd_kafka_t *consumer, const struct broker_topology *to
     kafka_stream_name(&name, topology->results_exchange, BROKER_ANSWERS);
     bool ok = kafka_topic_was_written(consumer, (const char *)name.data, has_run, error);
     buffer_free(&name);
-    return ok;
+    return ok && (*has_run || find_start_marker(consumer, topology->queue, false, has_run, error));
 }
 
 static void log_first_start(const rd_kafka_topic_partition_list_t *partitions, const char *group)
@@ -431,8 +459,9 @@ static bool init_at_end(rd_kafka_t *consumer, const struct broker_topology *topo
     if (ok && !is_initialized) {
         ok = (!has_run || keep_chosen_offsets(consumer, all_partitions, topology->queue, error)) &&
              commit_start_offsets(consumer, all_partitions, topology->queue, error);
-        if (ok && !has_run && !kafka_queue_is_topic(topology)) {
+        if (ok && !has_run && topology->results_exchange != NULL) {
             log_first_start(all_partitions, topology->queue);
+            mark_started(consumer, topology->queue);
         }
     }
     rd_kafka_topic_partition_list_destroy(all_partitions);
