@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "files/exported_cell.h"
 #include "files/sheet.h"
 #include "files/table_file.h"
 
@@ -103,6 +104,30 @@ static void go_round(const struct row *row, bool as_json)
     free((void *)(uintptr_t)text.data);
 }
 
+/* If the text is valid in the column `exported`, checks that it is written as it was read. */
+static void check_exported_cell(struct bytes text)
+{
+    struct buffer texts[2] = {{0}};
+    struct buffer written = {0};
+    struct exported_cell cell;
+    struct exported_cell again;
+    if (cell_is_exported(text) && exported_cell_parse(text, &texts[0], &cell)) {
+        exported_cell_append(&written, &cell);
+        bool is_same = exported_cell_parse(buffer_bytes(&written), &texts[1], &again) &&
+                       bytes_equal(cell.sku, again.sku) && bytes_equal(cell.lot, again.lot) &&
+                       bytes_equal(cell.name, again.name);
+#define X(key) is_same = is_same && cell.key == again.key;
+        EXPORTED_NUMBERS(X)
+#undef X
+        if (!is_same) {
+            fail("the column exported", &(struct error){.text = "has other values"});
+        }
+    }
+    buffer_free(&texts[0]);
+    buffer_free(&texts[1]);
+    buffer_free(&written);
+}
+
 /* ---- any file ---- */
 
 static void take_rows(struct table_file *file)
@@ -129,6 +154,7 @@ static void take_rows(struct table_file *file)
         } else if (bytes_is_utf8(row.remark)) {
             go_round(&row, false);
             go_round(&row, true);
+            check_exported_cell(row.remark);
         }
     }
 }

@@ -26,6 +26,9 @@ void write_seeds(void)
                BYTES_LITERAL("sku\ton_hand\tremark\nJUG\t12.000\t\"Tall\"  jug\nA\t1250.000\t\n"));
     write_text(0, BYTES_LITERAL("sku;on_hand;remark\n\xb2\xe8;1.234.567;20261226081500\n"
                                 "B;1.200;2026年12月26日 下午8时15分\n"));
+    write_text(0,
+               BYTES_LITERAL("sku,on_hand,remark\nA,1,sku=A%26B&lot=L%C3%A9&name=x&warehouse=1"
+                             "&created=1700000000000&on_hand=-3&other_rows=9007199254740991&z=\n"));
     write_text(4, BYTES_LITERAL("sku\ton_hand\ncaf\xe9\t5\n"));
     write_text(0,
                BYTES_LITERAL("{\"sku\": \"MUG\", \"on_hand\": 12}\n{\"item\": 7, \"on_hand\": 1.0, "
