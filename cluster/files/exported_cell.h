@@ -12,7 +12,8 @@
 
 #define EXPORTED_NUMBERS(X)                                                                        \
     X(warehouse)                                                                                   \
-    X(created) /* the stock level's creation time, which differs in another ledger */              \
+    X(created)  /* the stock level's creation time, which differs in another ledger */             \
+    X(observed) /* the time of its newest observation */                                           \
     X(version)                                                                                     \
     X(on_hand)                                                                                     \
     X(other_rows) /* in an export by lot, the units in the stock level's other rows */             \

@@ -173,7 +173,10 @@ static void write_exported(struct json *json, const struct exported_level *expor
 {
     json_key(json, "exported");
     json_object_begin(json);
+    json_field_int(json, "observedMs", exported->observed_at_ms);
+    json_field_int(json, "version", exported->version);
     json_field_int(json, "onHand", exported->on_hand);
+    json_field_int(json, "shortfall", exported->shortfall);
     write_policy(json, exported->policy);
     json_field_int(json, "damaged", exported->damaged);
     json_field_int(json, "inspection", exported->inspection);

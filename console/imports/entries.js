@@ -10,7 +10,16 @@ import { counted, number } from "../words.js";
 import { lotChanges } from "./file_lots.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
-/** A row and its current stock level, if there is one. @typedef {{row: import('./upload.js').LevelRow, stock?: import('../messages.d.ts').Stock, lots?: import('../messages.d.ts').LotStock[]}} Pair */
+/**
+ * A row and its current stock level, if there is one.
+ * @typedef {object} Pair
+ * @property {import('./upload.js').LevelRow} row
+ * @property {import('../messages.d.ts').Stock} [stock]
+ * @property {import('../messages.d.ts').LotStock[]} [lots]
+ * @property {number} [unassigned] read together with `lots`, at `lotsIndex`
+ * @property {number} [lotsIndex]
+ * @property {import('../messages.d.ts').HistoryRow[]} [later] the movements after a feed's time
+ */
 /** `units` is the expected change of the quantity. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line: number, units?: number, changes: Change[]}} Entry */
 /** `omission` says which values of the file are not imported. @typedef {{entries: Entry[], omission: string | false}} Entries */
 

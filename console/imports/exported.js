@@ -1,6 +1,7 @@
 // The column `exported` of an export of the inventory, and the merge that reduces such a file to its edited cells.
 // cluster/files/exported_cell.h describes the cell, and cluster/commands/import/edits/edits.h the rules.
 import { itemName } from "../items.js";
+import { readWhole } from "../paging.js";
 import { unitsIn } from "./file_lots.js";
 
 /** @typedef {import('../messages.d.ts').Stock} Stock */
@@ -12,6 +13,8 @@ import { unitsIn } from "./file_lots.js";
 const POLICIES = /** @type {const} */ (["lowStockThreshold", "safetyStock", "backorderLimit"]);
 const MARKS = /** @type {const} */ (["damaged", "inspection"]);
 const OUTDATED = "the edited value has changed since the export";
+const NO_MOVEMENTS = ["SET", "COUNT", "CORRECTION", "BLOCKED_SALE"];
+const MAX_MOVEMENTS = 100000;
 
 /** @param {Stock} stock @param {string} [name] */
 function exportedCell(stock, name = "") {
@@ -20,6 +23,7 @@ function exportedCell(stock, name = "") {
     name,
     warehouse: stock.warehouse,
     created: Date.parse(stock.createdAt ?? ""),
+    observed: Date.parse(stock.observedAt ?? ""),
     version: Number(stock.version),
     on_hand: stock.onHand,
     low_stock_threshold: stock.lowStockThreshold,
@@ -28,6 +32,7 @@ function exportedCell(stock, name = "") {
     damaged: stock.damaged,
     inspection: stock.inspection,
     retired: Number(stock.retired),
+    shortfall: stock.shortfall,
   };
   return Object.entries(values)
     .filter(([, value]) => value)
@@ -44,23 +49,28 @@ export const exportedColumn = {
   asShown: [{ head: "exported", value: (stock) => exportedCell(stock, itemName(stock.sku)) }],
 };
 
-/** Each quantity of a row, as its value in the file, in the export and in the ledger. @param {Merge} merge */
-function quantitiesOf({ row, exported, stock, lots: present = [] }) {
+/** Each quantity of a row, as its value in the file, in the export, and in the ledger at the file's time. @param {Merge} merge */
+function quantitiesOf({ row, exported, stock, lots: now = [], unassigned = stock.onHand, later = [] }) {
   const { lots = [], onHand = exported.onHand } = row;
   const exportedInLots = lots.reduce((sum, lot) => sum + (lot.exported ?? 0), 0);
   const named = new Set(lots.map(({ lot }) => lot));
-  const unlisted = present.filter(({ lot }) => !named.has(lot)).map(({ lot }) => ({ lot, quantity: 0 }));
+  const laterLots = later.flatMap((movement) => movement.lots);
+  const laterTotal = later.reduce((sum, { onHandChange }) => sum + onHandChange, 0);
+  const known = new Set([...now, ...laterLots].map(({ lot }) => lot));
+  const unlisted = [...known].filter((lot) => row.lots && !named.has(lot)).map((lot) => ({ lot, quantity: 0 }));
   return {
     rest: {
       value: onHand - unitsIn(lots),
       exported: exported.onHand - exportedInLots,
-      present: stock.onHand - unitsIn(present),
+      present: unassigned - laterTotal + (row.lots ? unitsIn(laterLots) : 0),
     },
     lots: [...lots, ...unlisted].map((/** @type {import('./upload.js').FileLot} */ stated) => ({
       stated,
       value: stated.quantity,
       exported: stated.exported ?? 0,
-      present: present.find(({ lot }) => lot === stated.lot)?.quantity ?? 0,
+      present:
+        unitsIn(now.filter(({ lot }) => lot === stated.lot)) -
+        unitsIn(laterLots.filter(({ lot }) => lot === stated.lot)),
     })),
     marks: MARKS.map((part) => ({
       part,
@@ -69,6 +79,45 @@ function quantitiesOf({ row, exported, stock, lots: present = [] }) {
       present: stock[part],
     })),
   };
+}
+
+/**
+ * The ledger adds the movements after a feed's time to its quantities, so the unedited ones must be sent without them.
+ * @param {Pair[]} pairs with their lots
+ */
+export async function loadLaterMovements(pairs) {
+  for (const pair of pairs) {
+    const { stock, row } = pair;
+    const { sku, warehouse, asOf, exported } = row;
+    if (!stock || !asOf || !exported || exported.isCopied) {
+      continue;
+    }
+    const { rest, lots, marks } = quantitiesOf({ ...pair, stock, exported });
+    const keepsSome = row.lots !== undefined || rest.value === rest.exported;
+    if (keepsSome && [rest, ...lots, ...marks].some((each) => each.value !== each.exported)) {
+      const minLogIndex = pair.lotsIndex ?? Number(stock.lastIndex);
+      /** @type {import('../messages.d.ts').HistoryRow[]} */
+      const history = await readWhole(
+        "ListHistory",
+        "rows",
+        { sku, warehouse, since: asOf, minLogIndex },
+        MAX_MOVEMENTS,
+      );
+      pair.later = history.filter(
+        ({ op, logIndex, time = "", occurredAt = time }) =>
+          Number(logIndex) <= minLogIndex && !NO_MOVEMENTS.includes(op) && Date.parse(occurredAt) > Date.parse(asOf),
+      );
+    }
+  }
+}
+
+/**
+ * An earlier import of this edit may have been sold down to the exported value, and a shortfall grows at 0 on hand.
+ * @param {Merge} merge
+ */
+function hasHiddenChange({ exported, stock }) {
+  const wasSet = Date.parse(stock.observedAt ?? "") > Math.max(exported.observedMs, Date.parse(stock.createdAt ?? ""));
+  return (wasSet && Number(stock.version) !== exported.version) || stock.shortfall !== exported.shortfall;
 }
 
 /** Returns the quantities to set, or why the edit is not applied. @param {Merge} merge @returns {Partial<LevelRow> | string} */
@@ -92,19 +141,20 @@ function mergeQuantities(merge) {
   if (!row.asOf && (stock.retired ? row.retired || !exported.retired : row.retired && !exported.retired)) {
     return stock.retired ? "the stock level is retired" : "the file marks the stock level as retired";
   }
-  if (!row.asOf && edits.some((each) => each.present !== each.exported)) {
+  const isHidden = [rest, ...lots].some((each) => edits.includes(each)) && hasHiddenChange(merge);
+  if (!row.asOf && (isHidden || edits.some((each) => each.present !== each.exported))) {
     return OUTDATED;
   }
-  // If a feed is older than the latest movement, the exported values are the closer ones.
-  const keepsPresent = !row.asOf || Date.parse(stock.updatedAt ?? "") <= Date.parse(row.asOf);
-  const merged = (/** @type {typeof rest} */ each) =>
-    keepsPresent && each.value === each.exported ? each.present : each.value;
+  const merged = (/** @type {typeof rest} */ each) => (each.value === each.exported ? each.present : each.value);
+  if ([rest, ...lots].some((each) => merged(each) < 0)) {
+    return "the edit would erase negative unassigned units or a shortfall";
+  }
   const mergedLots = lots.map((each) => ({ ...each.stated, quantity: merged(each) }));
   const editedMarks = marks.filter((each) => edits.includes(each));
   return {
     onHand: merged(rest) + unitsIn(mergedLots),
     asOf: row.asOf,
-    lots: row.lots && mergedLots.filter((_, i) => keepsPresent || i < (row.lots?.length ?? 0)),
+    lots: row.lots && mergedLots,
     statesMarks: row.statesMarks,
     isEdited: true,
     unsellable: row.unsellable?.isMarks && !exported.hasEditedMarks ? undefined : row.unsellable,

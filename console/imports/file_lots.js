@@ -20,8 +20,10 @@ export const unitsIn = (lots) => lots.reduce((sum, { quantity }) => sum + quanti
 export async function loadLots(pairs) {
   for (const pair of pairs.filter(({ row, stock }) => row.lots && stock?.hasLots)) {
     /** @type {import('../messages.d.ts').ListLotStockResponse} */
-    const { rows } = await readNow("ListLotStock", { sku: pair.row.sku, warehouse: pair.row.warehouse });
+    const { rows, logIndex } = await readNow("ListLotStock", { sku: pair.row.sku, warehouse: pair.row.warehouse });
     pair.lots = rows.filter(({ lot }) => lot !== "");
+    pair.unassigned = rows.find(({ lot }) => lot === "")?.quantity ?? 0;
+    pair.lotsIndex = Number(logIndex);
   }
 }
 

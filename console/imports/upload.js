@@ -18,7 +18,10 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
 /**
  * A stock level's values when it was exported.
  * @typedef {object} Exported
+ * @property {number} observedMs
+ * @property {number} version
  * @property {number} onHand
+ * @property {number} shortfall
  * @property {import('../tasks/policies.js').Policy} policy
  * @property {number} damaged
  * @property {number} inspection

@@ -6,7 +6,7 @@ import { field, fieldRow, hint, Slip, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
-import { mergeEdits } from "../imports/exported.js";
+import { loadLaterMovements, mergeEdits } from "../imports/exported.js";
 import { loadLots, lotChanges, omittedLots, refuseNewRecalls, unitsIn, UNREAD_LOTS } from "../imports/file_lots.js";
 import { groupBy } from "../imports/groups.js";
 import { unsellableStop } from "../imports/unsellable.js";
@@ -195,6 +195,7 @@ async function planImport(form, data, onDone) {
   }
   const all = await pairsOf(reading, data);
   await loadLots(all);
+  await loadLaterMovements(all);
   const { pairs, skipped, stops } = sortOut(reading, all);
   form.ask(reading, stops);
   refuseUnstockedPolicies(pairs);

@@ -103,6 +103,34 @@ class Edits(NewNode, Exporting):
         self.apply()
         self.assertEqual(self.levels(), {"00417": 36, "MUG": 36, "POT": 35})
 
+    def test_a_repeated_import_does_not_undo_a_sale(self):
+        content = self.export("As shown").replace(",30,30,", ",30,35,")
+        self.start_import(content)
+        self.preview("Apply 1 change")
+        self.apply()
+        self.holdfast("order", "sell", "o", "POT=5")
+        self.start_import(content.replace(",40,40,", ",40,41,"))
+        self.preview("Apply 1 change", "has changed since the export")
+        self.apply()
+        self.assertEqual(self.levels(), {"00417": 36, "MUG": 41, "POT": 30})
+
+    def test_an_earlier_time_keeps_the_unedited_lots(self):
+        self.holdfast("import", "-", stdin=LOTS.replace(b"2020", b"2098"))
+        content = self.export("command line").replace("\nMILK,1,5,", "\nMILK,1,8,")
+        self.holdfast("order", "sell", "a", "MILK=3")
+        self.start_import(content)
+        self.enter_now("asOf")
+        self.holdfast("order", "sell", "b", "MILK=1")
+        self.preview()
+        self.apply()
+        self.assertEqual(self.rows("stock", "get", "MILK", "-o", "json")[0]["stock"]["on_hand"], 14)
+
+    def test_the_page_states_the_limit_in_changes(self):
+        self.user.visit("#/import", "10,000 rows and 10,000 changes")
+        self.upload(b"sku,name,qty,low_stock_threshold\n" + b"".join(b"S%d,Cup,5,2\n" % i for i in range(4000)))
+        self.user.press("Continue", "dialog")
+        self.user.sees("12,000 changes do not fit", "dialog")
+
     def test_a_changed_sku_is_a_question(self):
         self.start_import(self.export("For programs").replace("\n00417,1,36,36,", "\n417,1,36,37,"))
         self.answer(["--restore-skus"])

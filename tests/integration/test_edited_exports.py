@@ -94,8 +94,59 @@ class Edits(FeedCase):
         self.holdfast("order", "sell", "a", "MUG=2")
         self.assertIn("was applied earlier", self.load(content, "--overwrite"))
         self.holdfast("order", "sell", "b", "MUG=3")
-        self.assertIn("an earlier import of this file", self.load(content, "--overwrite", status=REFUSED))
+        self.assertIn("was applied earlier", self.load(content, "--overwrite"))
         self.assertEqual(self.levels()["MUG"], 40)
+
+    def test_a_second_edit_of_the_file_does_not_repeat_the_first(self):
+        content = edited(self.export(), {"sku": "MUG"}, on_hand=45)
+        self.load(content, "--overwrite")
+        self.holdfast("order", "sell", "a", "MUG=5")
+        content = edited(content, {"sku": "POT"}, on_hand=35)
+        self.assertEqual(
+            self.agreed(content, "--overwrite", status=REFUSED), {"changed": 1, "unchanged": 1, "refused": 1}
+        )
+        self.assertEqual(self.levels(), {"00417": 36, "MUG": 40, "POT": 35})
+
+    def test_a_corrected_edit_applies_after_an_undo(self):
+        export = self.export()
+        self.holdfast("undo", self.summary(edited(export, {"sku": "MUG"}, on_hand=54), "--overwrite")["import_id"])
+        self.load(edited(export, {"sku": "MUG"}, on_hand=45), "--overwrite")
+        self.assertEqual(self.levels()["MUG"], 45)
+
+    def test_an_edit_does_not_erase_a_new_shortfall(self):
+        self.holdfast("order", "sell", "a", "MUG=40")
+        content = edited(self.export(), {"sku": "MUG"}, on_hand=10)
+        self.holdfast("order", "sell", "till", "MUG=3", "--force")
+        self.assertIn("has changed since the export", self.load(content, "--overwrite", status=REFUSED))
+        self.assertEqual(self.level("MUG")["shortfall"], 3)
+
+    def test_an_earlier_time_keeps_the_unedited_lots(self):
+        self.load(MILK)
+        content = edited(self.export(), {"lot": "L2"}, on_hand=8)
+        self.holdfast("order", "sell", "a", "MILK=3")
+        self.stock("adjust", "MILK", "+2", "--reason", "RECEIVE", "--lot", "L0", "--expires", "2098-01-31")
+        counted_at = self.moment()
+        self.holdfast("order", "sell", "b", "MILK=3")
+        self.load(content, "--as-of", counted_at)
+        rows = csv.DictReader(io.StringIO(self.export()))
+        lots = {row["lot"]: row["on_hand"] for row in rows if row["sku"] == "MILK" and row["on_hand"] not in ("", "0")}
+        self.assertEqual(lots, {"L1": "6", "L2": "8"})
+
+    def test_an_earlier_time_keeps_the_quantity_beside_edited_marks(self):
+        content = edited(self.export(), {"sku": "MUG"}, damaged=2)
+        self.holdfast("order", "sell", "a", "MUG=4")
+        counted_at = self.moment()
+        self.holdfast("order", "sell", "b", "MUG=1")
+        self.load(content, "--as-of", counted_at, "--marks")
+        self.assertEqual((self.levels()["MUG"], self.levels("damaged")["MUG"]), (35, 2))
+
+    def test_an_edited_lot_does_not_erase_negative_unassigned_units(self):
+        self.load(MILK)
+        content = edited(self.export(), {"lot": "L2"}, on_hand=8)
+        self.stock("set", "MILK", 12)
+        before = self.level("MILK")
+        self.load(content, "--as-of", "now", status=REFUSED)
+        self.assertEqual(self.level("MILK"), before)
 
     def test_an_edit_applies_if_the_quantity_has_moved_back(self):
         content = edited(self.export(), {"sku": "MUG"}, on_hand=45)

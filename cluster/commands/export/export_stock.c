@@ -58,6 +58,7 @@ static struct exported_cell exported_level(const hf_v1_stock *stock, int64_t on_
     return (struct exported_cell){.sku = bytes_of_string(stock->sku),
                                   .warehouse = stock->warehouse,
                                   .created = stock->created_at_ms,
+                                  .observed = stock->observed_at_ms,
                                   .version = (int64_t)stock->version,
                                   .on_hand = on_hand,
                                   .other_rows = total - on_hand,

@@ -18,7 +18,9 @@
 /* The values that a stock level had when it was exported (files/exported_cell.h). */
 struct exported_level {
     int64_t created_at_ms;
+    int64_t observed_at_ms;
     int64_t version;
+    int64_t shortfall;
     int64_t on_hand;
     int64_t listed_units; /* the part of on_hand whose rows are still in the file */
     struct import_policy policy;

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "commands/import/lots/lot_reads.h"
+#include "later_changes.h"
 
 #define EXPORT_AGAIN "export it again, and repeat the edit"
 
@@ -15,6 +16,7 @@ struct merge {
     const hf_v1_stock *stock;
     const struct lot_rows *lots;
     const hf_v1_list_lot_stock_response *ledger_lots; /* NULL if the stock level has none */
+    struct later_changes later;                       /* empty unless the file is a feed */
 };
 
 #define LIST_EDIT(merge, ...)                                                                      \
@@ -67,23 +69,31 @@ static int64_t present_units(const struct merge *merge, const char *lot)
     return 0;
 }
 
-/* Gives every lot that was not edited its present quantity, including those that are new. */
-static void keep_unedited_lots(const struct merge *merge)
+/* Gives every lot that was not edited the ledger's quantity, including those that are new. Returns
+ * false if one is below zero, which a SetStock cannot state. */
+static bool keep_unedited_lots(const struct merge *merge)
 {
     struct lot_rows *lots = (struct lot_rows *)merge->lots;
     struct stock_row *row = merge->row;
     for (size_t i = 0; merge->ledger_lots != NULL && i < merge->ledger_lots->count; i++) {
         lot_rows_include(lots, &row->lots, merge->stock->sku, merge->ledger_lots->items[i]->lot);
     }
+    for (uint32_t i = 0; i < merge->later.lots.count; i++) {
+        lot_rows_include(lots, &row->lots, merge->stock->sku, id_table_text(&merge->later.lots, i));
+    }
     lot_rows_include(lots, &row->lots, merge->stock->sku, "");
+    bool is_valid = true;
     row->on_hand = 0;
     for (struct lot_share *share = lot_rows_share(lots, row->lots); share != NULL;
          share = lot_rows_share(lots, share->next)) {
         if (share->quantity == share->exported) {
-            share->quantity = present_units(merge, lot_of(merge, share));
+            const char *lot = lot_of(merge, share);
+            share->quantity = present_units(merge, lot) - later_changes_of_lot(&merge->later, lot);
         }
+        is_valid = is_valid && share->quantity >= 0;
         row->on_hand += share->quantity;
     }
+    return is_valid;
 }
 
 /* ---- quantities ---- */
@@ -100,6 +110,19 @@ static void compare(enum edit *edit, int64_t value, int64_t exported, int64_t pr
     *edit = found > *edit ? found : *edit;
 }
 
+/* Returns true if equal numbers do not show that the stock level is as it was exported. An earlier
+ * import of this edit may have been sold down to the exported value, and on_hand stays at 0 while a
+ * shortfall grows. */
+static bool has_hidden_change(const struct merge *merge)
+{
+    const hf_v1_stock *stock = merge->stock;
+    const struct exported_level *exported = merge->exported;
+    bool was_set = stock->observed_at_ms > exported->observed_at_ms &&
+                   stock->observed_at_ms > stock->created_at_ms;
+    return (was_set && stock->version != (uint64_t)exported->version) ||
+           stock->shortfall != exported->shortfall;
+}
+
 static enum edit compare_quantities(const struct merge *merge)
 {
     const struct stock_row *row = merge->row;
@@ -112,6 +135,9 @@ static enum edit compare_quantities(const struct merge *merge)
          share = lot_rows_share(merge->lots, share->next)) {
         compare(&edit, share->quantity, share->exported,
                 present_units(merge, lot_of(merge, share)));
+    }
+    if (edit == EDIT_APPLICABLE && has_hidden_change(merge)) {
+        edit = EDIT_OUTDATED;
     }
     if (row->states_damaged) {
         compare(&edit, row->damaged, exported->damaged, merge->stock->damaged);
@@ -134,19 +160,24 @@ void edits_note_changed_quantity(struct noted_level level, int64_t on_hand)
                          on_hand);
 }
 
-/* Fills in the present value of each quantity that was not edited, because a SetStock states all of
- * them. If a feed is older than the latest movement, the exported values are the closer ones. */
-static void keep_unedited_quantities(const struct merge *merge)
+/* Fills in the ledger's value of each quantity that was not edited, because a SetStock states all
+ * of them. In a feed, that is the value at its time. Returns false after listing the edit. */
+static bool keep_unedited_quantities(const struct merge *merge)
 {
     struct stock_row *row = merge->row;
-    if (is_feed(merge) && merge->stock->updated_at_ms > row->as_of_ms) {
-        return;
-    }
+    bool is_valid = true;
     if (merge->lots->columns.is_by_lot) {
-        keep_unedited_lots(merge);
+        is_valid = keep_unedited_lots(merge);
     } else if (row->on_hand == merge->exported->on_hand) {
-        row->on_hand = merge->stock->on_hand;
+        row->on_hand = merge->stock->on_hand - merge->later.total;
+        is_valid = row->on_hand >= 0;
     }
+    if (!is_valid) {
+        LIST_EDIT(merge,
+                  "has negative unassigned units or a shortfall, which the edit would erase; "
+                  "count the whole stock level instead");
+    }
+    return is_valid;
 }
 
 /* Returns true if the row's SetStock is to be sent. */
@@ -162,8 +193,7 @@ static bool merge_quantities(const struct merge *merge)
     } else if (edit == EDIT_NONE || (edit == EDIT_PRESENT && !is_feed(merge))) {
         return false;
     } else if (is_feed(merge)) {
-        keep_unedited_quantities(merge);
-        return true;
+        return keep_unedited_quantities(merge);
     } else if (row->retired && !stock->retired && !exported->retired) {
         LIST_EDIT(merge,
                   "is retired in the file, but not in the ledger; use holdfast stock retire");
@@ -171,9 +201,8 @@ static bool merge_quantities(const struct merge *merge)
         LIST_EDIT(merge, "is retired, and a new quantity would put it on sale; to do that, use "
                          "holdfast stock set");
     } else if (edit == EDIT_APPLICABLE) {
-        keep_unedited_quantities(merge);
         row->version = (int64_t)stock->version;
-        return true;
+        return keep_unedited_quantities(merge);
     } else if (exported->version > 0 && (uint64_t)exported->version < stock->version) {
         /* The ledger refuses this version, or replays the result if an earlier run applied it. */
         row->version = exported->version;
@@ -224,11 +253,24 @@ static bool has_edited_lot(const struct merge *merge)
     return share != NULL;
 }
 
+/* Returns false after reporting a failed call. */
+static bool read_later_changes(struct merge *merge)
+{
+    const struct stock_row *row = merge->row;
+    bool keeps_some = merge->lots->columns.is_by_lot || row->on_hand == merge->exported->on_hand;
+    if (!is_feed(merge) || !keeps_some || compare_quantities(merge) == EDIT_NONE) {
+        return true;
+    }
+    return later_changes_read(&merge->later, merge->level.import->cli, merge->stock, row->as_of_ms,
+                              merge->ledger_lots != NULL ? merge->ledger_lots->log_index
+                                                         : merge->stock->last_index);
+}
+
 bool edits_merge(struct noted_level level, const hf_v1_stock *stock)
 {
     struct stock_row *row = stock_list_row(level.list, level.row);
     const struct exported_level *exported = stock_list_exported(level.list, row);
-    struct merge merge = {level, row, exported, stock, &level.list->lots, NULL};
+    struct merge merge = {level, row, exported, stock, &level.list->lots, NULL, {.total = 0}};
     if (exported->is_copied) {
         merge_copied_row(&merge);
         return true;
@@ -245,14 +287,16 @@ bool edits_merge(struct noted_level level, const hf_v1_stock *stock)
             return false;
         }
     }
-    row->lacks_quantity = !merge_quantities(&merge);
+    bool good = read_later_changes(&merge);
+    row->lacks_quantity = !good || !merge_quantities(&merge);
     row->retired = false;
     hf_free(ledger_lots);
+    later_changes_free(&merge.later);
 #define MERGE_POLICY(name)                                                                         \
     merge_policy(&merge, #name, &row->policy.name, exported->policy.name, stock->name)
     MERGE_POLICY(low_stock_threshold);
     MERGE_POLICY(safety_stock);
     MERGE_POLICY(backorder_limit);
 #undef MERGE_POLICY
-    return true;
+    return good;
 }

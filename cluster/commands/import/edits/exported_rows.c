@@ -140,7 +140,9 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
     }
     struct exported_level level = {
         .created_at_ms = cell->created,
+        .observed_at_ms = cell->observed,
         .version = cell->version,
+        .shortfall = cell->shortfall,
         .on_hand = cell->on_hand + cell->other_rows,
         .listed_units = cell->on_hand,
         .policy = {cell->low_stock_threshold, cell->safety_stock, cell->backorder_limit},
@@ -155,8 +157,9 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
                       reader->list->is_feed ? shown_marks(reader, STOCK_INSPECTION)
                                             : row->inspection,
                       cell->inspection),
-        .has_other_edits = is_edited(reader, STOCK_SHORTFALL, row->exported_shortfall,
-                                     row->on_hand == 0 ? cell->shortfall : 0),
+        .has_other_edits =
+            !list->is_feed && is_edited(reader, STOCK_SHORTFALL, row->exported_shortfall,
+                                        row->on_hand == 0 ? cell->shortfall : 0),
     };
     if (!bytes_equal(sku, cell->sku) || (warehouse != 0 ? warehouse : 1) != cell->warehouse ||
         !take_lot(reader, row, &level)) {
@@ -192,6 +195,7 @@ void exported_rows_merge(const struct stock_list *list, struct stock_row *sum,
     keep_stated(&merged->policy.low_stock_threshold, added->policy.low_stock_threshold);
     keep_stated(&merged->policy.safety_stock, added->policy.safety_stock);
     keep_stated(&merged->policy.backorder_limit, added->policy.backorder_limit);
+    keep_stated(&merged->shortfall, added->shortfall);
     keep_stated(&merged->damaged, added->damaged);
     keep_stated(&merged->inspection, added->inspection);
     merged->has_edited_marks = merged->has_edited_marks || added->has_edited_marks;
