@@ -408,6 +408,15 @@ class Recording(CommandCase):
         self.follow(self.stopped("transfer cancel #t --reason lost", "writes nothing off"))
         self.assert_stock(on_hand=5)
 
+    def test_the_reason_lost_for_a_transfer_that_is_not_open(self) -> None:
+        self.given("stock set A 9", "transfer ship #t A=4 --to 1 --from-outside", "transfer cancel #t --reason LOST")
+        for transfer in ("#t", "#unknown"):
+            refused = self.cli(f"transfer cancel {transfer} --reason LOST", REFUSED)
+            self.assertIn("TRANSFER_STATE", refused.stdout)
+        lines = "transfer ship #u A=4 --to 2\ntransfer cancel #u --reason LOST\n"
+        self.assertIn("writes nothing off", self.cli("batch -", USAGE, stdin=lines).stderr)
+        self.assert_stock(on_hand=9)
+
     def test_lots_cover_a_part_of_a_return(self) -> None:
         self.given("stock set A 9 --lot L1", "order sell #o A=5")
         self.follow(self.stopped("order return #o --all --lot L1=1 --as damaged --yes", "cover 1 of the 5 units"))

@@ -7,6 +7,18 @@
 #include "cli/hint.h"
 #include "output/readable.h"
 
+/* A delivery has no source to restock, and the ledger refuses a transfer that is not open. If the
+ * lookup is denied, or a batch has changed the transfer, the units may go back. */
+static bool may_restock(struct subject *subject)
+{
+    const hf_v1_transfer_on_its_way *transfer = subject_transfer(subject);
+    if (transfer != NULL) {
+        return !transfer->from_outside;
+    }
+    return subject->transfer == NULL || subject->transfer->verdict != HF_TRANSFER_STATE ||
+           find_earlier_change(subject->cli->collector, subject->request) != NULL;
+}
+
 void check_lost_reason(struct subject *subject)
 {
     const hf_request *request = subject->request;
@@ -15,8 +27,7 @@ void check_lost_reason(struct subject *subject)
         strcasecmp(reason, "LOST") != 0) {
         return;
     }
-    const hf_v1_transfer_on_its_way *transfer = subject_transfer(subject);
-    if (transfer == NULL || !transfer->from_outside) { /* a delivery has no source to restock */
+    if (may_restock(subject)) {
         subject_object(subject,
                        "--reason %s writes nothing off, so the outstanding units would go back on "
                        "sale. If they are back, give another reason. To write them off, run: %s",
