@@ -59,14 +59,6 @@ class Console:
         self.read("ListUnverifiedStock", 1, warehouse=self.store, dateCheck=True, pageSize=100)
         return 60
 
-    def lists_of_0_5(self) -> None:
-        """The same lists, as the console of release 0.5 read them."""
-        self.read("ListWarehouses", 10)
-        self.read("ListOrders", 1, confirmedOnly=True, pageSize=100)
-        self.read("ListTransfers", 1)
-        self.read("ListLotStock", UNLIMITED, warehouse=self.store)
-        self.read("ListUnverifiedStock", 1, warehouse=self.store, dateCheck=True, pageSize=100)
-
     def search(self, max_pages: int) -> None:
         """The costly part of a scoped user's search: the store's latest 2,000 changes."""
         request: Request = {"allSkus": True, "newestFirst": True, "warehouse": self.store}
