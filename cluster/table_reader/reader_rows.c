@@ -3,7 +3,7 @@
 #include "reader_rows.h"
 
 #include "commands/counts/count_list.h"
-#include "commands/import/guards/unsellable.h"
+#include "commands/import/stock_file/unsellable.h"
 #include "commands/import/stock_list.h"
 #include "commands/reports/unit_costs.h"
 #include "reader_text.h"

@@ -1,4 +1,4 @@
-// Finds the rows that would sell units which the file shows as not for sale. cluster/commands/import/guards/unsellable.h
+// Finds the rows that would sell units which the file shows as not for sale. cluster/commands/import/stock_file/unsellable.h
 // has the rule.
 
 /** @typedef {import('./entries.js').Pair} Pair */

@@ -5,7 +5,8 @@
 
 #include "commands/import/rules/import_policy.h"
 
-/* Why a row's units must not be sold (guards/unsellable.h). Of several, the last one is named. */
+/* Why a row's units must not be sold (stock_file/unsellable.h). Of several, the last one is named.
+ */
 enum __attribute__((packed)) unsellable_cause {
     UNSELLABLE_NONE,
     UNSELLABLE_MARKS,

@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 
-#include "commands/import/guards/unsellable.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
+#include "commands/import/stock_file/unsellable.h"
 #include "edits.h"
 
 struct comparison {

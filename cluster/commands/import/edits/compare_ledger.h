@@ -8,8 +8,8 @@
 #include "commands/import/stock_list.h"
 
 /* Reduces an export's rows to their edits (edits.h), and checks for units that must not be sold
- * (guards/unsellable.h). Adds the rows that are refused to `refused`. Returns false after reporting
- * a stop or a failure, in which case nothing may be imported. */
+ * (stock_file/unsellable.h). Adds the rows that are refused to `refused`. Returns false after
+ * reporting a stop or a failure, in which case nothing may be imported. */
 bool compare_ledger(const struct import *import, struct stock_list *list,
                     struct line_errors *refused);
 

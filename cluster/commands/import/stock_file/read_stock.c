@@ -22,14 +22,14 @@
 
 #include "base/event_time.h"
 #include "base/limits.h"
-#include "commands/import/edits/exported_rows.h"
-#include "commands/import/guards/unsellable.h"
 #include "commands/import/held_units.h"
 #include "commands/import/rules/predict_level.h"
 #include "commands/import/sorted_rows.h"
 #include "commands/import/stock_layouts.h"
+#include "exported_rows.h"
 #include "stock_header.h"
 #include "stock_totals.h"
+#include "unsellable.h"
 
 #define SHOWN_SKU_BYTES 60
 

@@ -10,7 +10,7 @@
 #include "commands/import/stock_list.h"
 #include "files/exported_cell.h"
 
-/* The state of guards/unsellable.c. */
+/* The state of unsellable.c. */
 struct unsellable_columns {
     bool is_started;
     uint64_t name_changes; /* table_file_name_changes when `suspects` was built */

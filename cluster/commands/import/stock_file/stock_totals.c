@@ -11,10 +11,10 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "commands/import/edits/exported_rows.h"
-#include "commands/import/guards/unsellable.h"
 #include "commands/import/rules/predict_level.h"
+#include "exported_rows.h"
 #include "output/readable.h"
+#include "unsellable.h"
 
 static int64_t smaller(int64_t a, int64_t b)
 {

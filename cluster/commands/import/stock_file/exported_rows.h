@@ -1,11 +1,11 @@
 /*
  * exported_rows.h - reads the column `exported` of a stock list, and records which of a stock
- * level's cells were edited since the export. edits.h compares the edits with the ledger.
+ * level's cells were edited since the export. edits/edits.h compares the edits with the ledger.
  */
 #ifndef CLUSTER_EXPORTED_ROWS_H
 #define CLUSTER_EXPORTED_ROWS_H
 
-#include "commands/import/stock_file/stock_reader.h"
+#include "stock_reader.h"
 
 /* Reads the current row's SKU, and its exported values into reader->exported. Refuses a SKU that a
  * spreadsheet has changed, unless --restore-skus replaces it. */

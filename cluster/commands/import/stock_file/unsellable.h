@@ -9,7 +9,7 @@
 #ifndef CLUSTER_UNSELLABLE_H
 #define CLUSTER_UNSELLABLE_H
 
-#include "commands/import/stock_file/stock_reader.h"
+#include "stock_reader.h"
 
 /* Sets row->unsellable, or applies --zero-unsellable. Call it after the quantities are read. */
 void unsellable_take(struct stock_reader *reader, struct stock_row *row);
