@@ -1,6 +1,8 @@
 // Logging in: the node checks the token, and keeps it in a cookie that no script can read.
 import { byId, fill } from './dom.js';
-import { endLogout, takeRestartReason } from './session.js';
+import { finishLogout, takeRestartReason } from './session.js';
+
+const NO_RESPONSE = 'The node is not responding. Try again.';
 
 const form = /** @type {HTMLFormElement} */ (byId('login'));
 const outcome = byId('outcome');
@@ -14,6 +16,10 @@ async function hasCookies() {
 
 /** @param {string} token @returns {Promise<string>} why not; empty: somebody is logged in */
 async function logIn(token) {
+  // The previous token must go first: the browser may reject the new one's cookie, as it does for a long JWT.
+  if (!(await finishLogout())) {
+    return NO_RESPONSE;
+  }
   try {
     const headers = new Headers({ Authorization: `Bearer ${token}` });
     if (location.protocol === 'https:') {
@@ -21,14 +27,13 @@ async function logIn(token) {
     }
     const response = await fetch('/login', { headers, cache: 'no-store' });
     if (response.ok) {
-      endLogout();
       return (await hasCookies())
         ? ''
         : 'The login cookie was not stored. Allow cookies for this site, and use HTTPS if the node does. Also check that access control is on, and that no proxy removes cookies.';
     }
     return response.status === 401 ? 'This token is invalid, expired or revoked.' : `Login failed with HTTP status ${response.status}. Try again.`;
   } catch {
-    return 'The node is not responding. Try again.';
+    return NO_RESPONSE;
   }
 }
 

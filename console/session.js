@@ -69,21 +69,25 @@ export function hasEnded() {
   return isCleared;
 }
 
-/** Call it when the token's cookie was deleted or replaced. */
-export const endLogout = () => setCookie(LOGOUT_COOKIE, '');
+/** Has the node delete the token's cookie if a logout is unfinished. Returns false if that fails. */
+export async function finishLogout() {
+  if (cookie(LOGOUT_COOKIE) === '') {
+    return true;
+  }
+  const response = await fetch('/login', { headers: { 'Holdfast-Logout': '1' }, cache: 'no-store' }).catch(() => undefined);
+  if (response?.ok) {
+    setCookie(LOGOUT_COOKIE, '');
+  }
+  return response?.ok ?? false;
+}
 
 async function logOut() {
   setCookie(LOGOUT_COOKIE, '1');
   setCookie(USER_COOKIE, '');
   clearPage('You are logged out. The login page opens as soon as the node responds.');
   // A login in another tab ends this loop too.
-  while (cookie(LOGOUT_COOKIE) !== '') {
-    const response = await fetch('/login', { headers: { 'Holdfast-Logout': '1' }, cache: 'no-store' }).catch(() => undefined);
-    if (response?.ok) {
-      endLogout();
-    } else {
-      await new Promise((done) => setTimeout(done, LOGOUT_RETRY_MS));
-    }
+  while (!(await finishLogout())) {
+    await new Promise((done) => setTimeout(done, LOGOUT_RETRY_MS));
   }
   location.replace('/login');
 }

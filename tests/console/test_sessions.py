@@ -97,6 +97,26 @@ class SharedBrowser(TeamCase):
         self.log_in(following, "ada-first")
         following.sees(f"Not sent yet: Count {self.tag}, 1 unit")
 
+    def test_a_failed_login_does_not_revive_an_unfinished_logout(self) -> None:
+        home = f"http://{self.cluster.nodes[0].client_address}/"
+        user = self.begin("eve", Grant(role=Grant.READ))
+        user.page.tab.route("**/login", lambda route: route.abort())
+        user.page.click("#logout")
+        user.sees("You are logged out")
+        following = User(self.browser.open("about:blank", beside=user.page), has_pointer=True)
+        user.page.close()
+        # A browser drops the cookie of a token that exceeds 4,096 bytes, and stores only that of the name.
+        only_name = {"status": 200, "headers": {"set-cookie": "holdfast-user=fay; Path=/"}}
+        following.page.tab.route(
+            "**/login",
+            lambda route: route.fulfill(**only_name) if "authorization" in route.request.headers else route.continue_(),
+        )
+        following.page.go(f"{home}login")
+        following.page.wait("document.querySelector('#login') && !document.querySelector('#unloaded')")
+        following.type("input[name=token]", "long")
+        following.page.press("Enter")
+        following.sees("The login cookie was not stored", "#outcome")
+
     def test_a_change_of_roles_clears_the_page_and_says_why(self) -> None:
         self.stock(10)
         user = self.begin("max", Grant(role=Grant.STOCK, warehouse=HAMBURG))
