@@ -135,6 +135,23 @@ export function submissionBasis(lines, submitted) {
   return JSON.stringify(earlier.map((line) => [line.sku, line.counted, line.countedAt, line.actor, line.posted]));
 }
 
+/**
+ * A line has the time of its last scan, so that sales since then are not taken for differences. An empty shelf at the
+ * time of its first scan gives the ledger the whole period, so that it notices a sale in it that is reported later.
+ * @param {{countId: string, add: boolean, byLot?: boolean}} request
+ * @param {{sku: string, quantity: number, firstAt: number, at: number}} line @param {string} openedAt
+ */
+function submissionSteps(request, { sku, quantity, firstAt, at }, openedAt) {
+  /** @param {object} fields @param {number} units @param {number} time */
+  const step = (fields, units, time) => ({
+    method: "SubmitCount",
+    request: { ...fields, lines: [{ sku, quantity: units }], countedAt: new Date(time).toISOString() },
+  });
+  const from = Math.max(firstAt, Date.parse(openedAt));
+  const start = step({ countId: request.countId, byLot: request.byLot, add: true }, 0, from);
+  return [step(request, quantity, at), ...(from < at ? [start] : [])];
+}
+
 /** @param {string} countId @param {LineEditor} editor @param {HTMLElement} choice of what to do with earlier quantities @param {FormData} data @returns {Promise<Plan>} */
 async function planSubmission(countId, editor, choice, data) {
   const entered = await editor.lines();
@@ -168,17 +185,7 @@ async function planSubmission(countId, editor, choice, data) {
   const unmatched = editor.draft.read().scans.length;
   return {
     warehouse,
-    // Each line has the time of its own scan, so that sales since then are not taken for differences.
-    steps: lines.map(({ sku, quantity, at }, i) => ({
-      method: "SubmitCount",
-      request: {
-        countId,
-        lines: [{ sku, quantity }],
-        ...byLot[i].fields,
-        add,
-        countedAt: new Date(at).toISOString(),
-      },
-    })),
+    steps: lines.flatMap((line, i) => submissionSteps({ countId, add, ...byLot[i].fields }, line, openedAt)),
     basis: submissionBasis(entered, submitted) + [...moved].join(),
     leavesOut: moved,
     words: `Submit ${counted(lines.length, "SKU")}`,

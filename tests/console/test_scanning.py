@@ -263,7 +263,7 @@ class Failures(ScanCase):
             user.sees("3 scans are stored in this browser")
             self.check_accessibility()
             draft = f"localStorage[Object.keys(localStorage).find((key) => key.endsWith(' {self.tag}'))]"
-            scanned_ms = json.loads(self.page.run(draft))["scans"][-1]["at"]
+            scanned_ms = json.loads(self.page.run(draft))["scans"][0]["at"]
         finally:
             node.start()
             Shared.cluster.wait_ready()
@@ -286,7 +286,7 @@ class Failures(ScanCase):
         other.page.run(
             """const real = fetch;
             void (window.fetch = (url, options) =>
-              real(url, options).then((reply) => (url.endsWith('/SubmitCount') ? Promise.reject(new TypeError()) : reply)))"""
+              real(url, options).then((reply) => (url.match('/(SubmitCount|Execute)$') ? Promise.reject(new TypeError()) : reply)))"""
         )
         other.scan(self.barcode, self.barcode)
         other.press("Submit 1 SKU")

@@ -883,7 +883,7 @@ class Failures(Case):
             f"""window.realFetch ??= fetch;
             void (window.fetch = async (url, options) => {{
               const [request, send] = [JSON.parse(options.body), () => realFetch(url, options)];
-              return url.endsWith('/{method}') ? {handler} : send();
+              return url.match('/({method})$') ? {handler} : send();
             }})"""
         )
 
@@ -897,13 +897,13 @@ class Failures(Case):
         self.user.sees("Choose whether to add or to replace", "dialog .told")
         user.choose("Add")
         self.preview("12 14")
-        self.intercept("SubmitCount", f"request.resent ? {self.REFUSAL} : send()")
+        self.intercept("SubmitCount|Execute", f"request.resent ? {self.REFUSAL} : send()")
         user.press("Submit 1 SKU", "dialog")
         user.sees("could not be confirmed", "dialog .told")
         user.sees("Close Retry", "dialog .preview")
         user.press("Close", "dialog .preview")
         user.sees("could not be confirmed: read-only", "#notices")
-        self.intercept("SubmitCount", "send()")
+        self.intercept("SubmitCount|Execute", "send()")
         user.press("Retry", "#notices")
         user.sees("Submitted 1 SKU", "#notices")
         self.assertEqual(self.page.run("document.querySelectorAll('main .lines li').length"), 0)

@@ -176,6 +176,22 @@ class Counts(TeamCase):
         ann.sees("Post 0 differences", "dialog .preview")
         self.assertEqual(self.counted(), {held: 2, self.sku: 7})
 
+    def test_a_sale_between_scans_that_is_reported_after_the_submission_needs_a_recount(self) -> None:
+        ann = self.user("ann")
+        self.open_count(10, ann)
+        self.scan(ann, self.sku, 2, 2)
+        self.between_scans(ann, "Reserve", orderId=f"{self.tag}-hold", lines=self.lines(1))
+        occurred = self.call("GetOrder", orderId=f"{self.tag}-hold")["order"]["createdAt"]
+        self.scan(ann, self.sku, 1, 3)
+        ann.press("Submit 1 SKU")
+        self.apply(ann, "Submitted 1 SKU")
+        (line,) = self.call("ListCountLines", countId=self.tag)["lines"]
+        self.assertEqual((line["counted"], line["stale"]), (3, False))
+        self.command("DeductNow", orderId=self.tag, lines=self.lines(1), occurredAt=occurred)
+        ann.press("Review and post")
+        ann.sees("Count these SKUs again first", "dialog .told")
+        self.command("PostCount", "COUNT_STALE", countId=self.tag)
+
     def test_a_difference_that_was_adjusted_is_questioned(self) -> None:
         ann, bob = self.user("ann"), self.user("bob")
         self.open_count(7, ann)
