@@ -1,6 +1,7 @@
 // Questions about a new SKU or a barcode that another SKU seems to have already.
 import { unlessDenied } from "../calls.js";
 import { itemsWithBarcode } from "../scanning/codes.js";
+import { mayRead, ownWarehousesOf } from "../scope.js";
 import { readStockedSkus } from "../sku_list.js";
 import { nameText, someOf } from "../words.js";
 
@@ -14,6 +15,9 @@ const essenceOf = (sku) =>
     .toUpperCase()
     .replace(/[^\p{L}\p{N}]/gu, "");
 
+/** A search outside the user's roles would be logged as a denied call. @param {string} prefix */
+const isSearchable = (prefix) => prefix !== "" && (mayRead(prefix, 0) || ownWarehousesOf(prefix).length > 0);
+
 /** The ledger finds SKUs only by an exact prefix, so this tries the likely spellings. @param {string} sku */
 export async function skuDoubt(sku) {
   const starts = [
@@ -23,7 +27,7 @@ export async function skuDoubt(sku) {
     sku.match(/^\p{L}+/u)?.[0] ?? sku,
   ];
   const prefixes = new Set(
-    starts.flatMap((start) => [start, start.toUpperCase(), start.toLowerCase()]).filter(Boolean),
+    starts.flatMap((start) => [start, start.toUpperCase(), start.toLowerCase()]).filter(isSearchable),
   );
   const lists = await Promise.all([...prefixes].map((prefix) => unlessDenied(readStockedSkus(prefix, MAX_COMPARED))));
   const skus = new Set(lists.flatMap((list) => list?.rows ?? []).map((row) => row.sku));

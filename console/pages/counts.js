@@ -13,7 +13,7 @@ import { lotsColumn } from "../lots/records.js";
 import { LOT_CHECK } from "../lots/unverified.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { readAll } from "../paging.js";
-import { mayStockSome } from "../scope.js";
+import { mayStock, mayStockSome } from "../scope.js";
 import { Table } from "../table.js";
 import { cancelCount, openCount, submitAndPost, submitCount } from "../tasks/counts.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -74,6 +74,9 @@ export function countsPage(address, again) {
   };
 }
 
+/** A role for some SKUs allows submitting those, but not closing a count of the whole warehouse. @param {Count} count */
+const mayClose = ({ whole, warehouse }) => (whole ? mayStock("", warehouse) : mayStockSome(warehouse));
+
 /** The entry form of an open count. Its lines are stored in the browser until they are submitted. @param {Count} count */
 function entryForm(count) {
   const { countId, warehouse } = count;
@@ -101,7 +104,12 @@ function entryForm(count) {
   const advice = el("p", { class: "note" }, count.reason === LOT_CHECK ? LOT_CHECK_ADVICE : ADVICE);
   return {
     editor,
-    node: section("Enter quantities", [el("div", { class: "tools" }, submit, post)], advice, editor.node),
+    node: section(
+      "Enter quantities",
+      [el("div", { class: "tools" }, submit, mayClose(count) && post)],
+      advice,
+      editor.node,
+    ),
   };
 }
 
@@ -204,7 +212,7 @@ export function countPage(address, again) {
       const { count } = await read("GetCount", { countId }, signal);
       fill(head, count ? factsOf(count) : el("p", {}, "Count not found. It may have been purged."));
       isOpen = count?.state === "OPEN";
-      cancel.hidden = !isOpen || !mayStockSome(count?.warehouse);
+      cancel.hidden = !count || !isOpen || !mayClose(count);
       if (count && parts === undefined) {
         const sku = address.query.get("lots");
         if (sku && !cancel.hidden && !count.totals?.counted) {

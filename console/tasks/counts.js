@@ -6,13 +6,14 @@ import { checkField, field, fieldRow, Question, radioField, Slip, textOf, trimme
 import { LineEditor } from "../forms/lines.js";
 import { approvalRules } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
-import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
 import { previewCountedLots } from "../lots/counts.js";
 import { markAdvice } from "../lots/marks.js";
 import { readAll, readWhole } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { unsentText } from "../scanning/unsent.js";
+import { mayStock } from "../scope.js";
 import { userName } from "../session.js";
 import { warehouseName } from "../warehouse_names.js";
 import { change, counted, name, nameText, number, someOf } from "../words.js";
@@ -92,7 +93,10 @@ export function openCount() {
     ["all", "Whole warehouse"],
     ["some", "Selected SKUs"],
   ]);
-  const some = scope.querySelectorAll("input")[1];
+  const [whole, some] = scope.querySelectorAll("input");
+  if (!usualWarehouses().some((warehouse) => mayStock("", warehouse))) {
+    whole.disabled = some.checked = true; // the roles cover only some SKUs
+  }
   const draft = new Draft("open count", "Open a count", href(["counts"], { task: "open" }));
   const showEditor = () => {
     some.checked ||= draft.hasUnsent; // a scan selects its SKU

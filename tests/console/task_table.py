@@ -132,6 +132,8 @@ def tasks_in_source() -> set[str]:
 
 
 class TaskCase(TeamCase):
+    channel = ""  # of the orders that a task is given
+
     def filled(self, value: Any) -> Any:
         text = json.dumps(value).replace("{sku}", self.sku).replace("{tag}", self.tag)
         return json.loads(text.replace("{now}", harness.instant()) if "{now}" in text else text)
@@ -142,7 +144,8 @@ class TaskCase(TeamCase):
         if WAITING in task.given:
             self.require_approvals()
         for method, request in task.given:
-            self.command(method, **self.filled(request))
+            terms = {"channel": self.channel} if method in ("Reserve", "DeductNow") else {}
+            self.command(method, **self.filled(request), **terms)
         if OPENED in task.given:
             self.addCleanup(self.call, "CancelCount", countId=self.tag, requestId=f"end-{self.tag}")
 
@@ -180,6 +183,8 @@ class TaskCase(TeamCase):
         for name, value in self.filled(task.fields).items():
             user.page.locate(f"dialog [name={name}]").fill(str(value))
         if task.entered and task.address != COUNT:
+            user.enter(self.sku)
+        if task.button == "Open count" and user.page.run("document.querySelector('dialog [value=all]').disabled"):
             user.enter(self.sku)
         if user.page.run("!document.querySelector('dialog form').hidden"):
             user.press("Continue", "dialog")

@@ -164,6 +164,29 @@ class Roles(TaskCase):
         everywhere = ("blockLot", "unblockLot", "correctDate", "editItem", "editWarehouse", "editPool", "removePool")
         self.check(self.user("local", *grants), "sell", "record", "stock", omitted=(*everywhere, "receiveTransfer"))
 
+    def test_one_prefix(self) -> None:
+        grants = [Grant(role=role, sku_prefix="T") for role in (Grant.STOCK, Grant.SELL)]
+        all_skus = ("editWarehouse", "editPool", "removePool")
+        self.check(self.user("brand", *grants), "sell", "record", "stock", omitted=all_skus)
+
+    def test_one_prefix_does_not_close_a_whole_count(self) -> None:
+        user = self.user("helper", Grant(role=Grant.READ), Grant(role=Grant.STOCK, sku_prefix="T"))
+        self.stock(5)
+        self.command("OpenCount", countId=self.tag)
+        self.addCleanup(self.command, "CancelCount", countId=self.tag)
+        user.visit(f"#/count/{self.tag}", "Enter quantities")
+        self.assertNotRegex(" ".join(user.buttons()), "post|Cancel")
+        user.enter(self.sku)
+        user.press("Submit 1 SKU")
+        self.apply(user, "Submitted")
+
+    def test_one_channel(self) -> None:
+        user = self.user("shop", Grant(role=Grant.SELL, channel="web"))
+        self.give(TASKS["shipOrder"])
+        self.assertFalse(self.is_offered(user, TASKS["shipOrder"]))
+        self.channel = "web"
+        self.check(user, "sell")
+
 
 if __name__ == "__main__":
     harness.main()
