@@ -47,6 +47,7 @@ function plainMessage(message) {
   return message
     .replace(/^(commands\[\d+\]: )+/, '')
     .replace(/(; to [^;]*, run:|, or [^;.]* with:?) holdfast lot (list|put)/g, '')
+    .replace(/ with `holdfast [^`]*`/, '')
     .replace(/^(until must be later than since|the period is empty: since .*)$/, 'the first day must not be after the last day, or in the future')
     .replace(/^since and until must be after 1970.*/, 'the dates must be after 1970');
 }
@@ -242,10 +243,11 @@ async function attempt(command) {
   command.sent = true;
   keep({ ...command, inDoubt: true }); // a reload loses the reply
   const reply = await call(`Ledger/${command.method}`, request, ATTEMPT_TIMEOUT_MS);
-  const result = command.method === 'Execute' ? outcomeOf(command, reply.results) : reply;
+  const plain = (/** @type {CommandResult} */ each) => ({ ...each, message: plainMessage(each.message) });
+  const result = command.method === 'Execute' ? outcomeOf(command, reply.results.map(plain)) : plain(reply);
   catchUp(result);
   forget(command);
-  return { ...result, message: plainMessage(result.message) };
+  return result;
 }
 
 /**

@@ -4,6 +4,7 @@
 Each case has a new node, as it has for the command line in tests/integration/test_file_cases.py.
 """
 
+import base64
 import json
 import pathlib
 import re
@@ -190,6 +191,30 @@ class AwkwardCells(NewNode):
         self.upload(text("sku,on_hand", *(f"S{i},{cell}" for i, cell in enumerate(cells))))
         for cell in cells:
             self.user.sees(f'"{cell}"', ".file-form")
+
+
+class Wording(NewNode):
+    SHOW = """async ([content, purpose, options]) => {
+      const {FileForm} = await import('/console/imports/file_form.js');
+      const form = new FileForm(new File([Uint8Array.fromBase64(content)], 'upload'), purpose);
+      form.fixed = options;
+      await form.read();
+      return [...form.node.querySelectorAll('p, li, button')].map((each) => each.textContent);
+    }"""
+
+    def test_no_message_has_the_syntax_of_the_command_line(self) -> None:
+        self.open_console()
+        uploads = [(case.content, case.kind, {}) for case in CASES]
+        uploads.append((text("sku,on_hand", "MUG,5", "Total,5"), "import", {"skip-rows": "Total"}))
+        uploads.append((text("sku,on_hand,Rückstand", "Tür,5,1", encoding="cp1252"), "import", {}))
+        uploads.append((text("sku,Stück", "MUG,5", encoding="cp1252"), "import", {}))
+        shown = [
+            line
+            for content, kind, options in uploads
+            for line in self.page.tab.evaluate(self.SHOW, [base64.b64encode(content).decode(), kind, options])
+        ]
+        self.assertIn("Line 3: skipped.", shown)
+        self.assertEqual([line for line in shown if re.search(r"(^|\s)--[a-z]|\\x\w\w|\$'|: holdfast ", line)], [])
 
 
 class Files(NewNode):

@@ -2,6 +2,7 @@
 """Work can be finished and found, whatever others have done meanwhile."""
 
 import datetime
+import json
 import pathlib
 import sys
 
@@ -9,6 +10,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integratio
 
 import harness
 from team_case import MUNICH, Grant, TeamCase
+from test_access import ask_http
+from user import User
 
 
 class Counts(TeamCase):
@@ -73,8 +76,37 @@ class Counts(TeamCase):
         self.assertEqual([self.on_hand(sku) for sku in skus], [50, 50])
         self.assertEqual(self.call("GetCount", countId=self.tag)["count"]["state"], "POSTED")
 
+    def test_a_line_with_a_shelf_of_the_poster_is_named_and_left_out(self) -> None:
+        skus = self.open_count(100, 100)
+        self.require_approvals()
+        ann, bob = self.user("ann"), self.user("bob")
+        self.enter("ann", {skus[0]: 20})
+        self.apply(ann, "Submitted")
+        self.enter("bob", {skus[0]: 30, skus[1]: 50})
+        bob.choose("Add")
+        self.preview(bob)
+        self.apply(bob, "Submitted")
+        ann.press("Review and post")
+        self.confirm(ann)
+        ann.sees(f"must be posted by someone who did not count it: {skus[0]}.", "dialog .told")
+        self.preview(ann, "Post 1 difference")
+        self.apply(ann, "was posted in part")
+        self.assertEqual([self.on_hand(sku) for sku in skus], [100, 50])
 
-class Pages(TeamCase):
+
+class Follower(TeamCase):
+    size = 3
+
+    def open_browser(self, address: str = "") -> User:
+        page = self.browser.open(f"http://{self.cluster.followers()[0].client_address}/{address}")
+        return User(page, has_pointer=True)
+
+    @classmethod
+    def add_token(cls, name: str) -> str:
+        token, follower = super().add_token(name), cls.cluster.followers()[0].client_address
+        harness.wait_until(lambda: ask_http(follower, "/", token)[0] == 200, "the follower knows the token")
+        return str(token)
+
     def test_a_page_catches_up_without_a_change_in_the_feed(self) -> None:
         ann = self.user("ann")
         self.stock(1)
@@ -88,6 +120,8 @@ class Pages(TeamCase):
         self.command("CancelTransfer", transferId=self.tag)
         ann.sees("Status closed", timeout=60)
 
+
+class Pages(TeamCase):
     def test_changes_are_chosen_by_sku_and_warehouse(self) -> None:
         ann = self.user("ann")
         self.stock(111)
@@ -140,11 +174,47 @@ class Pages(TeamCase):
         ann.page.complaints.clear()  # the refusals have status 400
 
 
+class Messages(TeamCase):
+    def test_a_refusal_names_no_shell_command(self) -> None:
+        ann = self.user("ann")
+        self.command("SetStock", sku=self.sku, onHand=4, lots=[{"lot": "L1", "quantity": 4}])
+        self.command("BlockLot", sku=self.sku, lot="L1")
+        adjust = {"sku": self.sku, "reason": "CHECKED"}
+        for method, request, ending in (
+            ("DeductNow", {"orderId": self.tag, "lines": self.lines(1)}, "close to expiry"),
+            ("AdjustStock", {**adjust, "change": 1, "lots": [{"lot": "l1"}]}, "use that name"),
+        ):
+            for is_batch in (False, True):
+                arguments = json.dumps([[{"method": method, "request": request}], is_batch, ""])
+                sending = f"(calls) => calls.send(calls.newCommand(...{arguments}, Date.now()), () => {{}})"
+                outcome = ann.page.run(f"import('/console/calls.js').then({sending})")
+                self.assertRegex(outcome.get("results", [outcome])[0]["message"], f"{ending}$")
+
+    def test_an_invalid_batch_names_no_index(self) -> None:
+        ann = self.user("ann")
+        ann.start("#/stocks", "Add SKU")
+        ann.fill(sku=self.sku, onHand=1)
+        ann.page.run("document.querySelector('dialog [name=name]').value = 'x'.repeat(5000)")
+        self.preview(ann)
+        with ann.page.tab.expect_response("**/Execute") as reply:
+            self.confirm(ann)
+        self.assertIn("commands[0]: ", reply.value.json()["message"])
+        ann.sees("Nothing was changed: ", "dialog .told")
+        self.assertNotIn("commands[", ann.page.text("dialog .told"))
+        ann.page.complaints.clear()  # the refusal has status 400
+
+
 class Forms(TeamCase):
     def test_a_form_asks_only_for_what_is_stored(self) -> None:
         ann = self.user("ann")
         self.expect(5)
+        self.stock(5)
+        self.command("Reserve", orderId=self.tag, lines=self.lines(1))
+        self.require_approvals()
+        self.command("AdjustStock", "AWAITS_APPROVAL", sku=self.sku, change=25, reason="FOUND")
         for address, button, expected in (
+            (f"#/order/{self.tag}", "Extend", []),
+            ("#/warehouses", "Add pool", []),
             (f"#/transfer/{self.tag}", "Cancel the rest", []),
             (f"#/stock/{self.sku}", "Edit item", []),
             ("#/warehouses", "Add warehouse", []),
@@ -157,6 +227,11 @@ class Forms(TeamCase):
             asked = ann.page.run("[...document.querySelectorAll('[name=reason], [name=remark]')].map(({name}) => name)")
             self.assertEqual(asked, expected, button)
             ann.press("Close", "dialog")
+        ann.visit("#/approvals", "+25")
+        ann.press("Approve", "main tbody")
+        ann.sees("requested +25", "dialog")
+        self.inspect(ann, "form-Approve")
+        self.assertNotIn("Reason", ann.page.text("dialog"))
 
     def test_new_ids_are_trimmed_and_lookalikes_are_questioned(self) -> None:
         ann, spaced = self.user("ann"), f"{self.tag}-OLD "
