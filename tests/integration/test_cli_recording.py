@@ -347,6 +347,15 @@ class Recording(CommandCase):
         self.assertEqual([self.cli(f"order cancel {order}").stderr for order in ("#sold", "#held", "#back")], [""] * 3)
         self.assert_stock(on_hand=7, reserved=0)
 
+    def test_cancelling_after_earlier_lines_of_a_batch(self) -> None:
+        self.given("stock set A 9", "order reserve #o A=5", "order deduct #o A=2")
+        for earlier in ("order return #o A=1", "order return #o A=2\norder deduct #o A=1"):
+            self.assertIn("partly shipped", self.cli("batch -", USAGE, stdin=f"{earlier}\norder cancel #o").stderr)
+        self.cli("batch -", stdin="order return #o A=1\norder return #o A=1\norder cancel #o")
+        self.given("order reserve #all A=5", "order deduct #all A=2")
+        self.cli("batch -", stdin="order return #all --all\norder cancel #all")
+        self.assert_stock(on_hand=9, reserved=0)
+
     def test_cancelling_a_sale_after_a_recount(self) -> None:
         self.given("stock set A 9 --as-of 3h", "order sell #1 A=2 --occurred-at 2h")
         self.given("order sell #2 A=1 --occurred-at 2h", "stock set A 9")
@@ -437,12 +446,30 @@ class Recording(CommandCase):
         self.given("order deduct #late --reacquire --lot L1=1 --lot L1")
         self.assert_stock(on_hand=3)
 
+    def test_lots_cover_what_earlier_lines_of_a_batch_leave(self) -> None:
+        self.given("stock set A 20 --lot L1", "order reserve #o A=3", "order reserve #freed A=3")
+        for earlier, order in (
+            ("order deduct #o A=1 --lot L1", "#o"),
+            ("order reserve #chosen A=2 --sources 1,2", "#chosen"),
+            ("order reserve #new A=4\norder release #new A=1\norder deduct #new A=1", "#new"),
+        ):
+            lines = f"{earlier}\norder deduct {order} --lot L1="
+            self.assertIn("cover 1 of the 2", self.cli("batch -", USAGE, stdin=lines + "1").stderr)
+            self.cli("batch -", stdin=lines + "2")
+        for lines in (
+            "order release #freed\norder deduct #freed --reacquire --lot L1=1",
+            "order reserve #freed A-other=1 --add-lines\norder deduct #freed --lot L1=1",
+            "order reserve #added A=2 --add-lines\norder deduct #added --lot L1=1",
+        ):
+            self.assertIn("may not cover all units", self.cli("batch -", USAGE, stdin=lines).stderr)
+        self.assert_stock(on_hand=12, reserved=3)
+
     def test_lots_cover_a_part_of_a_receipt(self) -> None:
         ship = "transfer ship #po A=5 --to 1 --from-outside"
         receive = "transfer receive #po --lot L1=2 --expires 2099-01-01"
         self.assertIn("cover 2 of the 5", self.cli("batch -", USAGE, stdin=f"{ship}\n{receive}").stderr)
         self.given(ship)
-        self.assertIn("List the lines", self.cli("batch -", USAGE, stdin=f"{receive} A=2\n{receive}").stderr)
+        self.assertIn("cover 2 of the 3", self.cli("batch -", USAGE, stdin=f"{receive} A=2\n{receive}").stderr)
         self.follow(self.stopped(receive, "cover 2 of the 5 units"))
         self.assert_stock(on_hand=2, incoming=3)
 

@@ -10,9 +10,13 @@
 /* From this ledger version on, the ledger refuses to cancel a partly shipped, confirmed order. */
 #define PARTLY_SHIPPED_VERSION 7
 
-static bool is_sold(const hf_v1_order_line *line)
+/* Returns the line's units after the earlier lines of the batch, or else as the ledger has them. */
+static struct line_units units_of(const struct subject *subject, const hf_v1_order_line *line)
 {
-    return line->deducted > line->returned;
+    const struct line_units stored = {line->sku, line->warehouse, line->open,
+                                      line->deducted - line->returned};
+    struct line_units units = stored;
+    return subject_apply_earlier(subject, &units) ? units : stored;
 }
 
 /* Returns the time of the order's earliest sale from the stock level if that was before the level's
@@ -103,7 +107,7 @@ static void check_observations(struct subject *subject, const hf_v1_order *order
         size_t count = 0;
         for (; next < order->lines_count && count < LIMIT_PAGE_ROWS; next++) {
             const hf_v1_order_line *line = order->lines[next];
-            if (is_sold(line)) {
+            if (units_of(subject, line).sold > 0) {
                 keys[count++] = (hf_stock_key){line->sku, line->warehouse};
             }
         }
@@ -119,8 +123,9 @@ void check_cancellation(struct subject *subject)
     bool has_sold = false;
     bool has_open = false;
     for (size_t i = 0; order != NULL && i < order->lines_count; i++) {
-        has_sold = has_sold || is_sold(order->lines[i]);
-        has_open = has_open || order->lines[i]->open > 0;
+        const struct line_units units = units_of(subject, order->lines[i]);
+        has_sold = has_sold || units.sold > 0;
+        has_open = has_open || units.open > 0;
     }
     if (!has_sold) {
         return;

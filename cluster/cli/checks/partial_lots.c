@@ -16,10 +16,14 @@
 struct lines {
     hf_line *items;
     size_t count;
+    bool is_unknown; /* an earlier line of the batch may have changed them in another way */
 };
 
-static void add_line(struct lines *lines, hf_line line)
+static void add_line(const struct subject *subject, struct lines *lines, struct line_units units)
 {
+    lines->is_unknown = lines->is_unknown || !subject_apply_earlier(subject, &units);
+    bool is_return = subject->request->command.kind == HF_RETURN_ORDER;
+    const hf_line line = {units.sku, units.warehouse, is_return ? units.sold : units.open};
     if (line.quantity > 0) {
         lines->items = memory_realloc(lines->items, (lines->count + 1) * sizeof line);
         lines->items[lines->count++] = line;
@@ -31,11 +35,13 @@ static void read_order(struct subject *subject, struct lines *lines)
     const hf_v1_order *order = subject_order(subject);
     for (size_t i = 0; order != NULL && i < order->lines_count; i++) {
         const hf_v1_order_line *line = order->lines[i];
-        int64_t units = request_affected_units(subject->request, order, line);
-        if (units == 0 && request_reacquires(subject->request, order)) {
-            units = line->released; /* at most: only the last release can be reacquired */
+        struct line_units units = {line->sku, line->warehouse, line->open,
+                                   line->deducted - line->returned};
+        if (request_reacquires(subject->request, order)) {
+            /* at most: only the last release can be reacquired */
+            units.open = line->expired != 0 ? line->expired : line->released;
         }
-        add_line(lines, (hf_line){line->sku, line->warehouse, units});
+        add_line(subject, lines, units);
     }
 }
 
@@ -44,33 +50,32 @@ static void read_transfer(struct subject *subject, struct lines *lines)
     const hf_v1_transfer_on_its_way *transfer = subject_transfer(subject);
     for (size_t i = 0; transfer != NULL && i < transfer->lines_count; i++) {
         const hf_v1_line *line = transfer->lines[i];
-        add_line(lines, (hf_line){line->sku, transfer->from_outside ? 0 : line->warehouse,
-                                  line->quantity});
+        uint32_t warehouse = transfer->from_outside ? 0 : line->warehouse;
+        add_line(subject, lines, (struct line_units){line->sku, warehouse, line->quantity, 0});
     }
 }
 
-/* Takes the lines from the earlier command of the batch that creates the order or transfer. Returns
- * false if that command only changes it, or lets the ledger choose. */
-static bool read_earlier(const hf_request *earlier, struct lines *lines)
+/* Takes the lines from the earlier command of the batch that creates the order or transfer. */
+static void read_creation(const struct subject *subject, const hf_request *creation,
+                          struct lines *lines)
 {
-    const hf_command *command = &earlier->command;
-    bool creates = command->kind == HF_RESERVE || command->kind == HF_DEDUCT_NOW ||
-                   command->kind == HF_SHIP_TRANSFER;
-    if (!creates || command->add_lines || earlier->source_count > 0 || earlier->pool != NULL) {
-        return false;
-    }
+    const hf_command *command = &creation->command;
+    bool has_default =
+        !creation->from_outside && creation->source_count == 0 && creation->pool == NULL;
     for (size_t i = 0; i < command->line_count; i++) {
-        hf_line line = command->lines[i];
-        line.warehouse = line.warehouse == 0 && !earlier->from_outside ? 1 : line.warehouse;
-        add_line(lines, line);
+        const hf_line *line = &command->lines[i];
+        struct line_units units = {.sku = line->sku,
+                                   .warehouse =
+                                       line->warehouse == 0 && has_default ? 1 : line->warehouse};
+        *(command->kind == HF_DEDUCT_NOW ? &units.sold : &units.open) = line->quantity;
+        add_line(subject, lines, units);
     }
-    return true;
 }
 
 static bool matches(const hf_named_lot *named, const hf_line *line)
 {
     return (named->sku == NULL || strcmp(named->sku, line->sku) == 0) &&
-           (named->warehouse == 0 || named->warehouse == line->warehouse);
+           (named->warehouse == 0 || line->warehouse == 0 || named->warehouse == line->warehouse);
 }
 
 /* The ledger refuses a lot that belongs to no line or to several, and says why. */
@@ -200,14 +205,19 @@ void check_partial_lots(struct subject *subject)
         return;
     }
     struct lines lines = {0};
-    const hf_request *earlier = find_earlier_change(subject->cli->collector, request);
-    if (earlier == NULL) {
+    const hf_request *creation = find_earlier_creation(subject->cli->collector, request);
+    if (creation != NULL) {
+        read_creation(subject, creation, &lines);
+    } else {
         (kind == HF_RECEIVE_TRANSFER ? read_transfer : read_order)(subject, &lines);
-    } else if (!read_earlier(earlier, &lines)) {
+    }
+    /* A lookup may be denied, and does not find an order that --add-lines creates in the batch. */
+    bool is_unread = creation == NULL && lines.count == 0 &&
+                     find_earlier_change(subject->cli->collector, request) != NULL;
+    if (lines.is_unknown || is_unread) {
         subject_object(subject, "the lots may not cover all units, because an earlier line of the "
                                 "batch changes them. List the lines as SKU=QTY");
-    }
-    if (has_one_line_per_lot(request, lines)) {
+    } else if (has_one_line_per_lot(request, lines)) {
         compare(subject, lines);
     }
     free(lines.items);

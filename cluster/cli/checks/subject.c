@@ -113,21 +113,97 @@ int64_t request_affected_units(const hf_request *request, const hf_v1_order *ord
     return request_reacquires(request, order) ? line->expired : line->open;
 }
 
+/* ---- the earlier lines of a batch ---- */
+
 static bool is_same_id(const char *a, const char *b)
 {
     return a != NULL && b != NULL && strcmp(a, b) == 0;
 }
 
+static bool changes_units(const hf_request *earlier, const hf_request *request)
+{
+    bool keeps_units = earlier->command.kind == HF_EXTEND ||
+                       (earlier->command.kind == HF_CONFIRM && !earlier->command.reacquire);
+    return !keeps_units && (is_same_id(earlier->command.order_id, request->command.order_id) ||
+                            is_same_id(earlier->transfer_id, request->transfer_id));
+}
+
 const hf_request *find_earlier_change(const struct collector *collector, const hf_request *request)
 {
     for (size_t i = collector != NULL ? collector->earlier_count : 0; i-- > 0;) {
-        const hf_request *earlier = &collector->earlier[i];
-        bool keeps_units = earlier->command.kind == HF_EXTEND ||
-                           (earlier->command.kind == HF_CONFIRM && !earlier->command.reacquire);
-        if (!keeps_units && (is_same_id(earlier->command.order_id, request->command.order_id) ||
-                             is_same_id(earlier->transfer_id, request->transfer_id))) {
-            return earlier;
+        if (changes_units(&collector->earlier[i], request)) {
+            return &collector->earlier[i];
         }
     }
     return NULL;
+}
+
+const hf_request *find_earlier_creation(const struct collector *collector,
+                                        const hf_request *request)
+{
+    for (size_t i = collector != NULL ? collector->earlier_count : 0; i-- > 0;) {
+        const hf_command *command = &collector->earlier[i].command;
+        bool creates = command->kind == HF_RESERVE || command->kind == HF_DEDUCT_NOW ||
+                       command->kind == HF_SHIP_TRANSFER;
+        if (creates && !command->add_lines && changes_units(&collector->earlier[i], request)) {
+            return &collector->earlier[i];
+        }
+    }
+    return NULL;
+}
+
+/* Removes the units that the command moves from *count, and returns their number. */
+static int64_t take_units(const hf_command *command, const struct line_units *units, int64_t *count)
+{
+    int64_t before = *count;
+    for (size_t i = 0; i < command->line_count; i++) {
+        const hf_line *line = &command->lines[i];
+        uint32_t warehouse = line->warehouse != 0 ? line->warehouse : 1;
+        if (strcmp(line->sku, units->sku) == 0 && line->quantity > 0 &&
+            (units->warehouse == 0 || units->warehouse == warehouse)) {
+            *count -= line->quantity < *count ? line->quantity : *count;
+        }
+    }
+    *count = command->line_count > 0 ? *count : 0;
+    return before - *count;
+}
+
+/* The ledger alone knows which freed units such a Deduct takes. */
+static bool may_reacquire(const hf_request *request, const struct line_units *units)
+{
+    return request->command.kind == HF_DEDUCT && (request->command.reacquire || request->force) &&
+           units->open == 0;
+}
+
+static bool apply_change(const hf_request *earlier, struct line_units *units)
+{
+    const hf_command *command = &earlier->command;
+    if (command->kind == HF_DEDUCT && !may_reacquire(earlier, units)) {
+        units->sold += take_units(command, units, &units->open);
+        units->open = command->final ? 0 : units->open;
+    } else if (command->kind == HF_RELEASE || command->kind == HF_RECEIVE_TRANSFER) {
+        take_units(command, units, &units->open);
+    } else if (command->kind == HF_RETURN_ORDER) {
+        take_units(command, units, &units->sold);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+bool subject_apply_earlier(const struct subject *subject, struct line_units *units)
+{
+    const struct collector *collector = subject->cli->collector;
+    if (find_earlier_change(collector, subject->request) == NULL) {
+        return true;
+    }
+    const hf_request *creation = find_earlier_creation(collector, subject->request);
+    size_t first = creation != NULL ? (size_t)(creation - collector->earlier) + 1 : 0;
+    for (size_t i = first; i < collector->earlier_count; i++) {
+        const hf_request *earlier = &collector->earlier[i];
+        if (changes_units(earlier, subject->request) && !apply_change(earlier, units)) {
+            return false;
+        }
+    }
+    return !may_reacquire(subject->request, units);
 }

@@ -46,4 +46,20 @@ int64_t request_affected_units(const hf_request *request, const hf_v1_order *ord
  * transfer, or NULL. A lookup does not show that change. `collector` may be NULL. */
 const hf_request *find_earlier_change(const struct collector *collector, const hf_request *request);
 
+/* Returns the last of those lines that creates the order or transfer, or NULL. */
+const hf_request *find_earlier_creation(const struct collector *collector,
+                                        const hf_request *request);
+
+/* The units of one line of an order or transfer. */
+struct line_units {
+    const char *sku;
+    uint32_t warehouse; /* 0 for a delivery, or if the ledger chooses it */
+    int64_t open;
+    int64_t sold; /* and not returned */
+};
+
+/* Applies the earlier lines of the batch to `units`, from the creation on if it is among them.
+ * Returns false if the effect of a line cannot be predicted. */
+bool subject_apply_earlier(const struct subject *subject, struct line_units *units);
+
 #endif
