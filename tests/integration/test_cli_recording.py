@@ -356,6 +356,12 @@ class Recording(CommandCase):
         self.cli("batch -", stdin="order return #all --all\norder cancel #all")
         self.assert_stock(on_hand=9, reserved=0)
 
+    def test_cancelling_a_confirmed_shipment_is_retried(self) -> None:
+        self.given("stock set A 9", "order reserve #o A=5 --confirm", "order deduct #o A=2")
+        for _ in range(2):
+            refusal = self.cli("order cancel #o --request-id #cancel", REFUSED).stdout
+            self.assertRegex(refusal, "ORDER_CONFLICT.*has shipped.*to cancel the rest, use holdfast order release")
+
     def test_cancelling_a_sale_after_a_recount(self) -> None:
         self.given("stock set A 9 --as-of 3h", "order sell #1 A=2 --occurred-at 2h")
         self.given("order sell #2 A=1 --occurred-at 2h", "stock set A 9")

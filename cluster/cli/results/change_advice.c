@@ -70,7 +70,7 @@ void change_append_advice(struct buffer *line, const hf_request *request, const 
         {HF_CONFIRM, HF_ORDER_EXPIRED, "to hold it again if stock is available, use --reacquire"},
         {HF_CONFIRM, HF_ORDER_RELEASED, "to hold it again if stock is available, use --reacquire"},
         {HF_RELEASE, HF_ORDER_DEDUCTED, "to return sold units, use holdfast order return"},
-        {HF_CANCEL, HF_ORDER_CONFLICT, "the command for that is holdfast order release"},
+        {HF_CANCEL, HF_ORDER_CONFLICT, "to cancel the rest, use holdfast order release"},
         {HF_RESERVE, HF_ORDER_CONFLICT,
          "use --add-lines to add other SKUs, or --set-lines to replace its lines"},
         {HF_EXTEND, HF_ORDER_EXPIRED,

@@ -311,6 +311,10 @@ static void append_message(struct buffer *line, const hf_command *command, const
     };
     if (command->kind == HF_SUBMIT_COUNT) {
         change_append_count_message(line, result->message, false);
+    } else if (command->kind == HF_CANCEL && result->verdict == HF_ORDER_CONFLICT) {
+        /* This is the only cause. A replay has the verdict's general message, which names another.
+         */
+        buffer_printf(line, "a part of the order has shipped, and would go back on sale");
     } else {
         append_with_terms(line, result->message, terms, sizeof terms / sizeof *terms);
     }
