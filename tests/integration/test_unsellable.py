@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """An import does not sell units that its file shows as not for sale."""
 
+import datetime
 import json
 import subprocess
 
@@ -48,6 +49,42 @@ class Files(FeedCase):
         self.assertEqual(self.levels("available"), {"MILK": 7, "MUG": 7})
         self.apply("sku,on_hand,damaged\nMUG,6,9\n", "--net-of", "unsellable")
         self.assertEqual(self.levels("available")["MUG"], 6)
+
+    def test_marks_that_were_removed_after_the_feed(self):
+        for sku in ("SCRAPPED", "REPAIRED", "MORE", "BEFORE"):
+            self.stock("set", sku, 10, "--damaged", 2)
+        self.stock("mark", "BEFORE", 2, "--from", "damaged", "--as", "sellable")
+        earlier = self.moment()
+        self.stock("mark", "SCRAPPED", 2, "--from", "damaged", "--discard")
+        for sku in ("REPAIRED", "MORE"):
+            self.stock("mark", sku, 2, "--from", "damaged", "--as", "sellable")
+        self.holdfast("order", "sell", "o", "BEFORE=1")
+        feed = "sku,on_hand,damaged\nSCRAPPED,12,2\nREPAIRED,12,2\nMORE,12,3\nBEFORE,12,2\n"
+        self.assertEqual(self.figures(feed, "--as-of", earlier, status=REFUSED), {"changed": 2, "refused": 2})
+        self.assertEqual(self.levels("available"), {"SCRAPPED": 10, "REPAIRED": 12, "MORE": 10, "BEFORE": 9})
+
+    def test_the_earliest_expiry_of_a_total(self):
+        self.load("sku,lot,expires,on_hand\nMILK,L1,2020-01-31,5\nMILK,L2,2099-01-31,10\nTEA,,,9\n")
+        self.stock("mark", "TEA", 1, "--as", "damaged")
+        self.apply("sku,on_hand,earliest_expiry\nMILK,16,2020-01-31\n")
+        for feed in (
+            "sku,on_hand,earliest_expiry\nTEA,20,2020-01-31\n",
+            "sku,on_hand,expiry\nMILK,20,2020-01-31\n",
+            "sku,on_hand,earliest_expiry,damaged\nMILK,20,2020-01-31,7\n",
+        ):
+            self.assertEqual(self.apply(feed, status=REFUSED), {"refused": 1})
+        self.assertEqual(self.levels("available"), {"MILK": 11, "TEA": 8})
+
+    def test_midnight_is_a_date(self):
+        now = datetime.datetime.now(datetime.UTC)
+        hours_east = 12 - now.hour  # it is about noon there, so the date does not change during the test
+        today, zone = now.date(), ("--zone", f"{hours_east:+03d}:00")
+        rows = f"sku,on_hand,expiry\nA,1,{today}T00:00:00Z\nB,2,{today}T00:00:00.000+14:00\n"
+        self.assert_imports(rows, {"A": 1, "B": 2}, *zone)
+        self.assert_stops(f"sku,on_hand,expiry\nC,1,{today - datetime.timedelta(days=1)}T00:00:00Z\n", "expired", *zone)
+
+    def test_a_plugin_with_the_expiry_of_the_product(self):
+        self.assert_stops("sku,on_hand,Meta: _expiry_date\nA,1,2020-01-31\n", "as expired")
 
     def test_a_stale_row_is_not_refused(self):
         earlier = self.moment()

@@ -44,6 +44,7 @@ HEALTHY = [
     "sku,on_hand,Expiry,Expiry alert date,Last expiry check\nX,10,2099-01-31,2020-01-31,2020-01-31\n",
     "货号,库存数量,有效期起,有效期止,供应商状态\nX,10,2020-01-31,2099-01-31,冻结\n",
     "sku,on_hand,Supplier status,Purchasing status,Reorder status\nX,10,On hold,Blocked,On hold\n",
+    "sku,on_hand,featured_expires,Meta: _badge_expiry,Meta: _wc_sync_status\nX,10,2020-01-31,2020-01-31,blocked\n",
     "sku,on_hand,status,note\nX,10,1,blocked\nSOLD,0,blocked,\n",
     "source_code,sku,status,quantity\ndefault,X,1,10\ndefault,SOLD,0,0\n",
     "sku,lot,expires,on_hand\nX,L1,2099-01-31,5\nX,,,5\nOK,,,7\n",

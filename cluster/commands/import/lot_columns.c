@@ -247,6 +247,11 @@ static bool has_passed(struct bytes cell, int64_t now_ms)
     struct expiry_date date = {0};
     struct error ignored;
     normalize_date(cell, text);
+    /* Midnight in any zone is how an API writes a date, which lasts until the end of that day. */
+    char *midnight = strstr(text, "00:00:00");
+    if (midnight != NULL && midnight > text && (midnight[-1] == 'T' || midnight[-1] == ' ')) {
+        midnight[-1] = '\0';
+    }
     return (expiry_date_parse(bytes_of_string(text), &date, &ignored) ||
             (strchr(text, ':') != NULL && cell_time(cell, &date.ends_at_ms, &ignored))) &&
            date.ends_at_ms > 48 * HOUR_MS && date.ends_at_ms <= now_ms;

@@ -52,6 +52,9 @@ struct stock_row {
     bool has_other_lots : 1; /* the level's lots differed from the row's before the import */
     /* True if the file omits a blocked (for example, recalled) lot that has units in the ledger. */
     bool omits_blocked_lots : 1;
+    /* True if only the earliest expiry date of the units has passed, and none is shown as marked.
+     */
+    bool is_partly_expired : 1;
     bool is_refused : 1;      /* the row is refused without being sent */
     bool is_merged : 1;       /* edits_merge has reduced the row to its edits */
     bool is_observed : 1;     /* the ledger already has an observation with this feed row's time */

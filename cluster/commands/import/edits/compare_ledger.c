@@ -7,6 +7,7 @@
 #include "commands/import/import_send.h"
 #include "commands/import/stock_file/unsellable.h"
 #include "edits.h"
+#include "later_changes.h"
 
 struct comparison {
     const struct import *import;
@@ -104,18 +105,43 @@ static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *
     return edits_merge(level, stock);
 }
 
-static void check_unsellable(struct comparison *run, size_t number, const hf_v1_stock *stock)
+/* Units that were written off or repaired after a feed's time were still withheld at that time.
+ * Returns false after reporting a failed call. */
+static bool recheck_at_feed_time(const struct comparison *run, const struct stock_row *row,
+                                 const hf_v1_stock *stock, bool *would_sell)
+{
+    struct later_changes later = {.is_optional = true};
+    bool good =
+        later_changes_read(&later, run->import->cli, stock, row->as_of_ms, stock->last_index);
+    hf_v1_stock past = *stock;
+    past.damaged -= later.damaged;
+    past.inspection -= later.inspection;
+    past.blocked -= later.blocked;
+    *would_sell = unsellable_would_sell(run->import, run->list, row, &past);
+    later_changes_free(&later);
+    return good;
+}
+
+/* Returns false after reporting a failed call. */
+static bool check_unsellable(struct comparison *run, size_t number, const hf_v1_stock *stock)
 {
     struct stock_row *row = stock_list_row(run->list, number);
     struct error text;
-    if (row->lacks_quantity || row->is_refused ||
-        !unsellable_would_sell(run->import, run->list, row, row->is_created ? NULL : stock)) {
-        return;
+    bool would_sell =
+        !row->lacks_quantity && !row->is_refused &&
+        unsellable_would_sell(run->import, run->list, row, row->is_created ? NULL : stock);
+    bool has_changed = run->list->is_feed && stock != NULL && stock->updated_at_ms > row->as_of_ms;
+    if (would_sell && has_changed && !recheck_at_feed_time(run, row, stock, &would_sell)) {
+        return false;
+    }
+    if (!would_sell) {
+        return true;
     }
     row->is_refused = true;
     unsellable_describe(run->import, run->list, row->unsellable_cause, &text, NULL);
     stock_list_add_error(run->list, run->import, run->list->is_feed ? run->refused : &run->stops,
                          number, "%s", text.text);
+    return true;
 }
 
 static bool compare_batch(void *user, size_t first, const hf_stock_list *levels)
@@ -124,8 +150,7 @@ static bool compare_batch(void *user, size_t first, const hf_stock_list *levels)
     for (size_t i = 0; good && i < levels->count; i++) {
         bool exists = levels->items[i].verdict == HF_OK;
         const hf_v1_stock *stock = exists ? hf_stock_message_at(levels, i) : NULL;
-        good = merge_row(user, first + i, stock);
-        check_unsellable(user, first + i, stock);
+        good = merge_row(user, first + i, stock) && check_unsellable(user, first + i, stock);
     }
     return good;
 }

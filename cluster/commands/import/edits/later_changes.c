@@ -18,6 +18,9 @@ static bool is_later_movement(const hf_v1_history_row *row, int64_t as_of_ms)
 static void add_row(struct later_changes *changes, const hf_v1_history_row *row)
 {
     changes->total += row->on_hand_change;
+    changes->damaged += row->damaged_change;
+    changes->inspection += row->inspection_change;
+    changes->blocked += row->blocked_change;
     changes->unassigned += row->on_hand_change;
     for (size_t i = 0; i < row->lots_count; i++) {
         uint32_t previous_count = changes->lots.count;
@@ -43,6 +46,9 @@ bool later_changes_read(struct later_changes *changes, struct cli *cli, const hf
         hf_v1_list_history_response *previous = page; /* owns the page token */
         hf_verdict verdict = CLI_CALL(cli, hf_v1_list_history(cli->client, &list, NULL, &page));
         hf_free(previous);
+        if (verdict == HF_DENIED && changes->is_optional) {
+            break;
+        }
         if (verdict != HF_OK) {
             cli_fail_call(cli, verdict, page->message, NULL);
             hf_free(page);

@@ -11,7 +11,11 @@
 #include "cli/cli.h"
 
 struct later_changes {
+    bool is_optional; /* input: if the user may not read the history, there are no movements */
     int64_t total;
+    int64_t damaged;
+    int64_t inspection;
+    int64_t blocked;
     int64_t unassigned;
     struct id_table lots;
     struct buffer units; /* an int64_t for each of `lots` */

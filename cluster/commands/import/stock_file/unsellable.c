@@ -14,21 +14,31 @@ struct suspect {
 
 /* ---- reading ---- */
 
-/* A block on buying an item does not stop its sale. */
+/* A block on buying an item, or on synchronizing it with another system, does not stop its sale. */
 static bool is_status_of_units(struct bytes heading)
 {
     return column_matches(heading, COLUMN_NAMES("*status", "state", "*状态", "recalled")) &&
-           !column_matches(heading, COLUMN_NAMES("*supplier*", "*vendor*", "*purchas*", "*procure*",
-                                                 "reorder*", "*replenish*", "*供应商*", "*采购*"));
+           !column_matches(heading,
+                           COLUMN_NAMES("*supplier*", "*vendor*", "*purchas*", "*procure*",
+                                        "reorder*", "*replenish*", "*供应商*", "*采购*", "*sync*"));
+}
+
+/* WooCommerce's plugins use "Meta: KEY" for the expiry of their own things, which the key names. */
+static bool is_plugin_expiry(struct bytes heading)
+{
+    return column_matches(heading, COLUMN_NAMES("meta:*expir*")) &&
+           !column_matches(heading,
+                           COLUMN_NAMES("meta:expir*", "meta:wooexpir*", "*productexpir*"));
 }
 
 /* Some dates end something else, and others come before the expiry of units that are still good. */
 static bool is_expiry_of_units(struct bytes heading)
 {
-    return lot_columns_is_expiry_heading(heading) &&
-           !column_matches(heading, COLUMN_NAMES("*price*", "*promo*", "*discount*", "*offer*",
-                                                 "*listing*", "*warranty*", "*contract*",
-                                                 "*coupon*", "saleexpir*", "reservation*")) &&
+    return lot_columns_is_expiry_heading(heading) && !is_plugin_expiry(heading) &&
+           !column_matches(heading,
+                           COLUMN_NAMES("*price*", "*promo*", "*discount*", "*offer*", "*listing*",
+                                        "*warranty*", "*contract*", "*coupon*", "*feature*",
+                                        "saleexpir*", "reservation*")) &&
            !column_matches(heading, COLUMN_NAMES("*alert*", "*warning*", "*remind*", "*check*",
                                                  "*起", "*起始*", "*开始*", "*预警*"));
 }
@@ -122,6 +132,15 @@ static struct suspect find_cause(struct stock_reader *reader)
     return (struct suspect){TABLE_NO_CELL, UNSELLABLE_NONE};
 }
 
+/* Such a column of a file of totals has the date of only one of the lots. */
+static bool is_earliest_expiry(const struct stock_reader *reader, struct suspect found)
+{
+    return found.cause == UNSELLABLE_EXPIRED &&
+           column_matches(table_file_names(reader->file).each[found.position],
+                          COLUMN_NAMES("*earliest*", "*nearest*", "*soonest*", "next*", "first*",
+                                       "*最早*", "*最近*"));
+}
+
 void unsellable_take(struct stock_reader *reader, struct stock_row *row)
 {
     const struct import *import = reader->import;
@@ -134,23 +153,32 @@ void unsellable_take(struct stock_reader *reader, struct stock_row *row)
         row->on_hand = 0;
         row->damaged = row->damaged > 0 ? 0 : row->damaged;
         row->inspection = row->inspection > 0 ? 0 : row->inspection;
-    } else if (found.cause != UNSELLABLE_NONE) {
+        return;
+    }
+    bool is_feed = reader->list->is_feed;
+    int64_t damaged = 0;
+    int64_t inspection = 0;
+    if (!import->marks) {
+        damaged = is_feed ? shown_marks(reader, STOCK_DAMAGED) : row->damaged;
+        inspection = is_feed ? shown_marks(reader, inspection_column(reader)) : row->inspection;
+    }
+    if (found.cause != UNSELLABLE_NONE) {
         record(reader, row, found.cause, found.position, row->on_hand);
-    } else if (!import->marks) {
-        bool is_feed = reader->list->is_feed;
-        int64_t damaged = is_feed ? shown_marks(reader, STOCK_DAMAGED) : row->damaged;
-        int64_t inspection =
-            is_feed ? shown_marks(reader, inspection_column(reader)) : row->inspection;
-        if (damaged + inspection > 0) {
-            size_t position = table_file_position(
-                reader->file, damaged > 0 ? STOCK_DAMAGED : inspection_column(reader));
-            record(reader, row, UNSELLABLE_MARKS, position, damaged + inspection);
-        }
+        row->is_partly_expired = damaged + inspection <= 0 && is_earliest_expiry(reader, found);
+    } else if (damaged + inspection > 0) {
+        size_t position = table_file_position(
+            reader->file, damaged > 0 ? STOCK_DAMAGED : inspection_column(reader));
+        record(reader, row, UNSELLABLE_MARKS, position, damaged + inspection);
     }
 }
 
 void unsellable_merge(struct stock_row *sum, const struct stock_row *row)
 {
+    if (row->unsellable_cause != UNSELLABLE_NONE) {
+        sum->is_partly_expired =
+            row->is_partly_expired &&
+            (sum->is_partly_expired || sum->unsellable_cause == UNSELLABLE_NONE);
+    }
     sum->unsellable += row->unsellable;
     if (sum->unsellable > LIMIT_QUANTITY) {
         sum->unsellable = LIMIT_QUANTITY;
@@ -202,6 +230,9 @@ bool unsellable_would_sell(const struct import *import, const struct stock_list 
     }
     if (stock == NULL) { /* a stock list marks the units of a level that it creates */
         return units > 0 && (list->is_feed || cause != UNSELLABLE_MARKS);
+    }
+    if (row->is_partly_expired && stock->blocked > 0) {
+        return false;
     }
     int64_t withheld =
         stock->damaged + stock->inspection + (cause != UNSELLABLE_MARKS ? stock->blocked : 0);
