@@ -77,10 +77,10 @@ static void run(struct gateway_options *options, int argc, char **argv)
     if (daemon.gateway == NULL) {
         log_fatal("start", error.text);
     }
+    gateway_options_warn_exposure(options);
     log_info("started", LOG_TEXT("address", options->address),
              LOG_NUMBER("port", gateway_port(daemon.gateway)),
              LOG_TEXT("endpoints", options->endpoints), LOG_TEXT("version", HOLDFAST_VERSION));
-    gateway_options_warn_exposure(options);
     service_manager_notify(SERVICE_READY);
     uv_run(&loop, UV_RUN_DEFAULT);
     if (uv_loop_close(&loop) != 0) {
