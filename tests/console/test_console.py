@@ -347,7 +347,7 @@ class Changes(Console):
         do("cancel", "truck", "--lost")
         page = self.open("#/transfer/truck")
         page.wait_text("10 shipped, 8 received, 2 lost", "main")
-        do("ship", "truck", "TRUCKED=1", "--to", "32")
+        do("ship", "truck", "TRUCKED=1", "--to", "32", "--yes")
         page.wait_text("also used by an earlier transfer", "main")
 
     def test_an_order_is_released(self):
