@@ -263,7 +263,11 @@ void rules_cancel(struct model *model, const struct ledger_command *command,
     result->existed = !order->tombstone;
     result->order_state = state_outcome(order, 2);
     rules_want_all_away(model, order);
-    if (model_version(model) >= 7 && order->state == ORDER_ACTIVE && order->confirmed_ms != 0 &&
+    bool has_rest = order->state == ORDER_ACTIVE;
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        has_rest = has_rest || order->lines[i].released_last > 0;
+    }
+    if (model_version(model) >= 7 && has_rest && order->confirmed_ms != 0 &&
         model->wants.count != 0) {
         result->verdict = LEDGER_ORDER_CONFLICT;
         return;

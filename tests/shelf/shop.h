@@ -159,6 +159,7 @@ struct episode {
     char id[8];            /* of its order, transfer, count or import */
     char second_id[8];     /* of an order that continues the first one */
     bool uses_second_id;
+    bool has_refund; /* some units were released instead of shipped */
     struct shelf *shelf;
     enum pile pile;
     int64_t units;        /* ordered and not yet shipped, in transit, or counted */

@@ -15,11 +15,17 @@
 #include "commands/orders/order.h"
 #include "commands/orders/return_order.h"
 
-/* For a confirmed order, a Deduct records a shipment, so its sold units have left the warehouse. */
+static int64_t released_rest(const struct order_line *line)
+{
+    return line->released_last;
+}
+
+/* For a confirmed order, a Deduct records a shipment, so its sold units have left the warehouse.
+ * The order stays partly shipped if a Release of the rest closes it. */
 static bool is_partly_shipped(const struct order_record *order)
 {
-    return order->state == ORDER_ACTIVE && order->confirmed_ms != 0 &&
-           ledger_has_returnable_units(order);
+    return order->confirmed_ms != 0 && ledger_has_returnable_units(order) &&
+           (order->state == ORDER_ACTIVE || ledger_order_has_units(order, released_rest));
 }
 
 static enum ledger_verdict check(struct order_context *cancel)
@@ -29,8 +35,9 @@ static enum ledger_verdict check(struct order_context *cancel)
     }
     if (is_partly_shipped(&cancel->order->record) &&
         ledger_has(cancel->ledger, FEATURE_CANCEL_KEEPS_SHIPMENTS)) {
-        cancel->result->message = "a part of the order has shipped, and Cancel would put it on "
-                                  "sale; to cancel the rest, use Release";
+        cancel->result->message =
+            "a part of the order has shipped, and Cancel would put it on "
+            "sale; for units that came back, use ReturnOrder; to cancel the rest, use Release";
         return LEDGER_ORDER_CONFLICT;
     }
     ledger_check_returns(cancel);

@@ -46,7 +46,8 @@ static void return_goods(struct shop *shop, struct episode *order)
         hold_again(shop, order);
         return;
     }
-    if (chance(order, 20)) {
+    bool may_cancel = !order->has_refund || !shop_has_version(shop, 7);
+    if (chance(order, 20) && may_cancel) {
         move_units(shop, order, order->shelf, GOOD, order->sold_units, "cancellation");
         note_sale(shop, order, -order->sold_units);
         report_movement(shop, order, order_request(LEDGER_CANCEL, order, 0));
@@ -184,6 +185,7 @@ static void refund(struct shop *shop, struct episode *order)
          * restocks units that are not on the shelf. */
         (void)ask(shop, order_request(LEDGER_CANCEL, order, 0));
     }
+    order->has_refund = true;
     order->units -= units != 0 ? units : order->units;
     story_note(shop->story, "%s is refunded; units still expected: %" PRId64, order->id,
                order->units);

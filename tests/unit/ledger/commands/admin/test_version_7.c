@@ -54,7 +54,20 @@ static const struct fixture_case cases[] = {
      "stock A => 8/3 v2 confirmed=3\n"
      "release o => OK DEDUCTED existed\n"
      "cancel o id=c => ORDER_CONFLICT replayed ACTIVE existed\n"
-     "stock A => 8/0 v2\n"},
+     "cancel o id=another => ORDER_CONFLICT DEDUCTED existed\n"
+     "stock A => 8/0 v2\n"
+     "return o A=2 => OK RETURNED\n"
+     "cancel o => OK replayed RETURNED existed\n"},
+    {"an order whose last shipment closed it is cancelled as before",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve short A=5 confirm => OK ACTIVE\n"
+     "deduct short A=2 final => OK DEDUCTED\n"
+     "cancel short => OK RETURNED existed\n"
+     "reserve reduced A=5 confirm => OK ACTIVE\n"
+     "release reduced A=3 => OK ACTIVE existed\n"
+     "deduct reduced => OK DEDUCTED\n"
+     "cancel reduced => OK RETURNED existed\n"
+     "stock A => 10/0 v5\n"},
     {"other orders are cancelled as before", "set A 10 => OK 10/0 v1\n"
                                              "reserve unconfirmed A=5 => OK ACTIVE\n"
                                              "deduct unconfirmed A=2 => OK ACTIVE\n"
