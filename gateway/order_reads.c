@@ -69,13 +69,8 @@ void orders_read_all(hf_client *client, const hf_call_options *options, const ch
     }
 }
 
-static bool matches(const char *wanted, const char *text)
-{
-    return wanted == NULL || strcmp(wanted, text) == 0;
-}
-
 hf_verdict order_find_change(hf_client *client, const hf_call_options *options,
-                             const char *order_id, struct change_filter wanted, bool *is_found)
+                             const char *order_id, const char *request_id, bool *is_found)
 {
     hf_history_filter filter = HF_HISTORY_FILTER;
     hf_history *page = NULL;
@@ -88,8 +83,7 @@ hf_verdict order_find_change(hf_client *client, const hf_call_options *options,
         verdict = hf_find_history(client, &filter, LIMIT_PAGE_ROWS, token, options, &page);
         hf_free(previous);
         for (size_t i = 0; i < page->count; i++) {
-            *is_found = *is_found || (matches(wanted.request_id, page->rows[i].request_id) &&
-                                      matches(wanted.reason, page->rows[i].reason));
+            *is_found = *is_found || strcmp(request_id, page->rows[i].request_id) == 0;
         }
     } while (verdict == HF_OK && !*is_found && *page->next_page_token != '\0');
     hf_free(page);

@@ -9,15 +9,9 @@
 void orders_read_all(hf_client *client, const hf_call_options *options, const char *const *ids,
                      size_t count, hf_order **orders);
 
-/* Each member is NULL for any. The history has no request id of a command that needs none. */
-struct change_filter {
-    const char *request_id;
-    const char *reason;
-};
-
-/* Sets *is_found if the order's history has such a change. The verdict is negative if the history
- * cannot be read. */
+/* Sets *is_found if the order's history has a change with this request id. It has none of a command
+ * that needs no id. The verdict is negative if the history cannot be read. */
 hf_verdict order_find_change(hf_client *client, const hf_call_options *options,
-                             const char *order_id, struct change_filter wanted, bool *is_found);
+                             const char *order_id, const char *request_id, bool *is_found);
 
 #endif

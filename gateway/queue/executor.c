@@ -476,8 +476,7 @@ static bool prepare_batch(struct executor *executor, struct delivery **planned, 
     }
     size_t reads = 0;
     for (size_t i = 0; i < count; i++) {
-        if (planned[i]->has_lines || is_cancellation(planned[i]) ||
-            is_identified_return(planned[i])) {
+        if (planned[i]->has_lines || is_identified_return(planned[i])) {
             selected[reads++] = planned[i];
         }
     }
@@ -495,19 +494,6 @@ static bool admit(struct executor *executor)
 
 static bool admit_cancellation(struct executor *executor, struct delivery *delivery)
 {
-    bool is_cancelled = false;
-    while (partly_shipped_was_cancelled(executor->worker->client, &executor_call_options,
-                                        delivery->comparison.read, &is_cancelled) < 0) {
-        if (!executor_may_retry(executor, "cannot read the history of an order")) {
-            return false;
-        }
-    }
-    if (is_cancelled) {
-        const hf_result duplicate = {.verdict = HF_OK, .message = "", .replayed = true};
-        finish(executor, deliveries_pop(&executor->received),
-               (struct event_outcome){.result = duplicate});
-        return true;
-    }
     comparison_begin(NULL, delivery);
     struct line_differences omitted = comparison_omitted(delivery);
     if (omitted.count > 0) {

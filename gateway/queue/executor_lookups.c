@@ -85,8 +85,7 @@ bool executor_find_second_attempt(struct executor *executor, const struct delive
     const char *order_id = delivery->event.subject;
     for (;;) {
         hf_verdict verdict =
-            order_find_change(client, &executor_call_options, order_id,
-                              (struct change_filter){.request_id = id.text}, is_booked);
+            order_find_change(client, &executor_call_options, order_id, id.text, is_booked);
         if (verdict > 0 || (verdict == HF_DENIED &&
                             order_is_out_of_scope(client, &executor_call_options, order_id))) {
             return true;

@@ -60,10 +60,11 @@ static void sell(struct job *job, const void *input)
     job_send(job, &request, shop_reply_held_or_sold);
 }
 
-static void cancel(struct job *job, const char *order_id)
+static void cancel(struct job *job)
 {
+    const SellInfo *in = job_input(job);
     hf_request request = HF_REQUEST(HF_CANCEL);
-    request.command.order_id = order_id;
+    request.command.order_id = in->ordersn;
     job_set_request_id(job, &request.command, "reback");
     const hf_results *results = job_execute(job, &request);
     if (results == NULL) {
@@ -83,21 +84,6 @@ static void cancel(struct job *job, const char *order_id)
     }
 }
 
-static void cancel_once(struct job *job, const hf_order *order)
-{
-    const SellInfo *in = job_input(job);
-    bool is_cancelled = false;
-    hf_verdict read =
-        partly_shipped_was_cancelled(job_client(job), job_options(job), order, &is_cancelled);
-    if (read < 0) {
-        job_refuse(job, read, hf_verdict_text(read));
-    } else if (is_cancelled) {
-        job_reply_empty(job);
-    } else {
-        cancel(job, in->ordersn);
-    }
-}
-
 static void reback_goods(struct job *job, const hf_results *none)
 {
     (void)none;
@@ -105,7 +91,7 @@ static void reback_goods(struct job *job, const hf_results *none)
     struct reback reback = {.order_id = in->ordersn,
                             .goods.items = job_alloc(job, in->n_goodsinfo * sizeof(hf_line)),
                             .returns_sold = true,
-                            .undo_order = cancel_once};
+                            .undo_order = cancel};
     for (size_t i = 0; i < in->n_goodsinfo; i++) {
         shop_goods_add(job, &reback.goods, in->goodsinfo[i]->goodsid, in->goodsinfo[i]->num, 0);
     }

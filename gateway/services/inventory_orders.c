@@ -307,9 +307,8 @@ void inventory_unlock_inventory(struct job *job, const void *input)
     release_order(job, in->lock_key);
 }
 
-static void release_all_goods(struct job *job, const hf_order *order)
+static void release_all_goods(struct job *job)
 {
-    (void)order;
     const Inventory__SellInfo *in = job_input(job);
     hf_request request = release_request(job, in->ordersn);
     const hf_results *results = job_execute(job, &request);

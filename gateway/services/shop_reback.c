@@ -88,7 +88,7 @@ static void undo_listed(struct job *job, const struct reback *reback, const hf_o
     bool is_whole;
     struct listed_lines part = listed_lines_select(reback->goods, order, &is_whole);
     if (is_whole) {
-        reback->undo_order(job, order);
+        reback->undo_order(job);
     } else if (is_released) {
         report_listing(job, reback,
                        "the call arrived together with its order, so all of it was released. A "
@@ -125,14 +125,14 @@ static const hf_result *close_unpaid(struct job *job, const char *order_id)
 }
 
 /* The call has overtaken its order, which may arrive at any moment. */
-static void undo_unknown(struct job *job, const struct reback *reback, const hf_order *unknown)
+static void undo_unknown(struct job *job, const struct reback *reback)
 {
     const hf_result *closed = close_unpaid(job, reback->order_id);
     if (closed == NULL) {
         return;
     }
     if (closed->verdict == HF_OK && !closed->existed) {
-        reback->undo_order(job, unknown);
+        reback->undo_order(job);
         return;
     }
     hf_order *order;
@@ -157,16 +157,18 @@ void shop_reback(struct job *job, const struct reback *reback)
             return;
         }
     }
+    if (reback->goods.count == 0) {
+        reback->undo_order(job);
+        return;
+    }
     hf_order *order;
     hf_verdict read = hf_get_order(job_client(job), reback->order_id, job_options(job), &order);
     if (read < 0) {
         job_refuse(job, read, order->message);
-    } else if (reback->goods.count == 0) {
-        reback->undo_order(job, order);
     } else if (read == HF_OK) {
         undo_listed(job, reback, order, false);
     } else {
-        undo_unknown(job, reback, order);
+        undo_unknown(job, reback);
     }
     hf_free(order);
 }

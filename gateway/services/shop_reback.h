@@ -16,9 +16,8 @@ struct reback {
     const char *order_id;
     struct listed_lines goods;
     bool returns_sold; /* sold units are restocked; otherwise only held units are released */
-    /* Undoes the whole order, and completes the job. `order` may have the verdict
-     * HF_ORDER_NOT_FOUND. */
-    void (*undo_order)(struct job *job, const hf_order *order);
+    /* Undoes the whole order, and completes the job. */
+    void (*undo_order)(struct job *job);
 };
 
 /* Completes the job. For blocking handlers only. */

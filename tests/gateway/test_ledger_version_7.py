@@ -34,7 +34,7 @@ class Version7(harness.TestCase):
             lambda order: order.event("OrderCanceled") == "StockReleased",
             lambda order: order.event("OrderClosed", order.all) == "StockReleased",
             lambda order: order.goods(REBACK, order.all) == 200,
-            lambda order: order.goods(REBACK, [], "key") == 200,
+            lambda order: order.goods(REBACK, [], f"key-{order.id}") == 200,
         )
         orders = [self.partly_shipped() for _ in ways]
         for order, first in zip(orders, ways, strict=True):
@@ -54,9 +54,16 @@ class Version7(harness.TestCase):
         self.shop.gateway.start()
         self.assertEqual((self.shop.results(order.id, 4)[2:], order.taken()), (["StockReleased"] * 2, [(2, 0)]))
 
-    def test_an_order_that_has_shipped_without_a_removed_unit_is_still_restocked(self):
+    def test_a_cancellation_after_a_release_of_the_rest_restocks_nothing(self):
         order = self.partly_shipped()
         order.event("inventory_release", [(order.products[0], 3)])
+        self.assertEqual((order.event("OrderCanceled"), order.taken()), ("StockReleased", [(2, 0)]))
+
+    def test_an_order_that_has_shipped_without_a_removed_unit_is_still_restocked(self):
+        order = Order(self.shop, 5)
+        order.event("PaidOrder", order.all)
+        order.event("inventory_release", [(order.products[0], 3)])
+        order.event("Parcel", [(order.products[0], 2)])
         self.assertEqual((order.event("OrderCanceled"), order.taken()), ("StockReleased", [(0, 0)]))
 
     def test_only_ids_from_content_end_after_a_day(self):
