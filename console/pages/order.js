@@ -61,7 +61,7 @@ const actions = [
   ['Take return', 't', tasks.returnOrder, (order) => tasks.returnableLines(order).length > 0],
   ['Release', 'r', tasks.releaseOrder, (order) => tasks.heldLines(order).length > 0 && !tasks.isPartlyShipped(order)],
   ['Cancel the rest', 'x', tasks.cancelRest, tasks.isPartlyShipped],
-  ['Cancel order', 'x', tasks.cancelOrder, (order) => tasks.heldLines(order).length + tasks.returnableLines(order).length > 0 && !tasks.isPartlyShipped(order)],
+  ['Cancel order', 'x', tasks.cancelOrder, tasks.canCancel],
 ];
 
 /** A return needs a role only where its units arrive. @param {(typeof actions)[number]} entry @param {Order} order */

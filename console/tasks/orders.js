@@ -43,6 +43,14 @@ const endedLines = part((line) => line.released + line.expired);
 /** Cancelling such an order would restock units that have left. @param {Order} order */
 export const isPartlyShipped = (order) => heldLines(order).length > 0 && returnableLines(order).length > 0;
 
+/** After "Cancel the rest", shipped units come back only through a return. @param {Order} order */
+export function canCancel(order) {
+  if (returnableLines(order).length === 0) {
+    return heldLines(order).length > 0;
+  }
+  return !isPartlyShipped(order) && !(order.confirmedAt && order.lines.some((line) => line.released > 0));
+}
+
 /** The units that a forced shipment can take. @type {Part} */
 const unshippedLines = (order) => (order.state === "ACTIVE" ? heldLines(order) : endedLines(order));
 

@@ -240,6 +240,9 @@ class Documents(TeamCase):
         self.inspect(ann, "cancel-the-rest")
         self.apply(ann, "is closed")
         self.assertEqual(self.call("GetStock", sku=self.sku)["stock"]["available"], 18)
+        harness.wait_until(lambda: "Cancel the rest" not in ann.buttons(), "the page of the closed order")
+        self.assertIn("Take return", ann.buttons())
+        self.assertNotIn("Cancel order", ann.buttons())
 
     def test_a_whole_return_lists_its_lines(self) -> None:
         ann = self.user("ann")
