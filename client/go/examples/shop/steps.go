@@ -148,7 +148,7 @@ func (s *shop) restock(ctx context.Context, o *order) (status, error) {
 	}
 	_, err := holdfast.Check(s.ledger.Cancel(ctx, &pb.CancelRequest{OrderId: o.ID, RequestId: "cancel-" + o.ID}))
 	if holdfast.VerdictOf(err) == pb.Verdict_ORDER_CONFLICT {
-		o.PartlyShipped = true // stored first, because a Cancel after the Release would restock the shipped units
+		o.PartlyShipped = true // the ledger would repeat this refusal, even after a return of the shipped units
 		return cancelling, nil
 	}
 	return statusWithoutStock(o), err

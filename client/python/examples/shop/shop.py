@@ -167,9 +167,6 @@ class Shop:
         return self.settle(order_id)
 
     def restock(self, order: Order) -> str:
-        history = self.ledger.list_history_iter(order_id=order.id)
-        if self.secured_units(order) and any(row.reason == "PARTLY_SHIPPED" for row in history):
-            return "review"  # the rest is released, and a Cancel would now restock the shipped units
         result = self.ledger.cancel(order_id=order.id)
         if result.verdict == Verdict.ORDER_CONFLICT:  # staff have shipped a part
             self.ledger.release_all(order_id=order.id, reason="PARTLY_SHIPPED")
