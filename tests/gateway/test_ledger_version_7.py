@@ -5,7 +5,7 @@ import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import harness
-from listed_orders import EVENTS, Order
+from listed_orders import EVENTS, Order, wait_until_acknowledged
 from shops import Shop
 from time_travel import DAY, TravellingNode
 
@@ -48,6 +48,7 @@ class Version7(harness.TestCase):
 
     def test_two_cancellations_in_one_batch(self):
         order = self.partly_shipped()
+        wait_until_acknowledged(self.shop)
         self.shop.gateway.kill()
         for name in ("OrderCanceled", "OrderClosed"):
             order.publish(name)
