@@ -77,7 +77,7 @@ class Version7(Case):
     def test_refusals_name_the_remedy(self):
         self.run_cli("order reserve p A=4 --confirm")
         self.run_cli("order deduct p A=1")
-        self.assertRegex(self.run_cli("order cancel p", status=1), "ORDER_CONFLICT.*use Release.*order release")
+        self.assertRegex(self.run_cli("order cancel p", status=1), "ORDER_CONFLICT.*has shipped.*order release")
         self.run_cli("order cancel o")
         self.assertRegex(self.run_cli("order deduct o --force", status=1), "ORDER_RETURNED.*new order id")
 
