@@ -47,13 +47,15 @@ class Runner(unittest.TestCase):
         status, output = chaos.run(chaos.STORE, "--nodes", "1", "--nemesis", "partition-one", timeout=10)
         self.assertEqual((status, output), (2, "chaos: partition-one needs more nodes (--nodes)\n"))
 
-    def test_the_page_has_all_that_is_listed(self):
+    def test_the_list_describes_every_name_and_has_those_of_the_manual(self):
         page = (pathlib.Path(__file__).parents[2] / "docs" / "internals" / "chaos.md").read_text(encoding="utf-8")
         status, output = chaos.run(chaos.STORE, "--list", timeout=10)
         self.assertEqual(status, 0)
-        for line in output.splitlines():
-            if line.startswith("  "):
-                self.assertIn(f"\n| {line.split()[0]} | ", page)
+        listed = [line.split() for line in output.splitlines() if line.startswith("  ")]
+        self.assertEqual([words for words in listed if len(words) < 2], [])
+        used = {name for names in re.findall(r"--(?:workload|nemesis) ([a-z,-]+)", page) for name in names.split(",")}
+        self.assertTrue(used)
+        self.assertLessEqual(used - {"all"}, {words[0] for words in listed})
 
     def test_a_run_and_what_it_leaves(self):
         store = chaos.fresh_store("whole")
