@@ -124,7 +124,8 @@ tests:
           - exp_labels: {job: holdfast, instance: a, severity: critical}
             exp_annotations:
               summary: a is down
-              description: The cluster stays available while a majority of its voters is up. Check the last line of the node's log for the cause.
+              description: The cluster stays available while a majority of its voters is up. Check the last line of the node's log for the cause. If the machine is lost, replace the node.
+              runbook: docs/operating/troubleshooting.md#a-node-does-not-start
 
   - name: of a disk that was seen for some minutes nothing is foretold
     interval: 1m

@@ -1,4 +1,5 @@
-# Prometheus alerting rules for a Holdfast cluster. Runbook: docs/operating/monitoring.md, Alerts.
+# Prometheus alerting rules for a Holdfast cluster.
+# Each description says what to do, and `runbook` names the section of the manual that has the procedure.
 # severity: critical pages the on-call engineer; warning can wait until the next working day.
 groups:
   - name: holdfast
@@ -12,7 +13,8 @@ groups:
           summary: "{{ $labels.instance }} is down"
           description: >-
             The cluster stays available while a majority of its voters is up. Check the last line of the node's log for
-            the cause.
+            the cause. If the machine is lost, replace the node.
+          runbook: docs/operating/troubleshooting.md#a-node-does-not-start
 
       - alert: HoldfastGatewayDown
         expr: up{job="holdfast-gateway"} == 0
@@ -20,7 +22,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "gateway {{ $labels.instance }} is down"
-          description: "Clients fail over to the other gateways, if there are any."
+          description: >-
+            Clients fail over to the other gateways, if there are any. Start the gateway.
 
       - alert: HoldfastJobAbsent
         # With service discovery, a pod that is gone has no `up` series. Silent for a job that never had a target.
@@ -29,7 +32,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "all targets of {{ $labels.job }} have disappeared"
-          description: "No other alert can fire for this job. Look for pods that are pending or were deleted."
+          description: >-
+            No other alert can fire for this job. Look for pods that are pending or were deleted. If you retired the
+            job, silence the alert for a week.
 
       - alert: HoldfastVoterSilent
         # A voter that has never contacted the leader has no silence series.
@@ -41,7 +46,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "voter {{ $labels.member }} does not answer the leader"
-          description: "The cluster tolerates one failure less. Run holdfast cluster status."
+          description: >-
+            The cluster tolerates one failure less. Start the voter, fix its network, or replace it.
+          runbook: docs/operating/membership.md#replacing-a-node
 
       - alert: HoldfastNodeRunsTwice
         expr: holdfast_duplicate_node == 1
@@ -49,6 +56,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has seen two processes with one node id"
           description: "holdfast cluster status shows both addresses. Stop the copy, and keep it from restarting."
+          runbook: docs/operating/membership.md#node-ids
 
       - alert: HoldfastNoLeader
         expr: sum by (job) (holdfast_raft_leader) == 0
@@ -58,6 +66,7 @@ groups:
           summary: "the cluster has no leader and cannot accept writes"
           description: >-
             An election needs a majority of the voters. Look for nodes that are down or cannot reach each other.
+          runbook: docs/operating/troubleshooting.md#the-cluster-has-no-leader
 
       - alert: HoldfastSplitBrain
         expr: holdfast_split_brain == 1
@@ -67,6 +76,7 @@ groups:
           summary: "{{ $labels.instance }} is in contact with another running cluster of the same history"
           description: >-
             Both clusters can sell the same units. `holdfast cluster status` names the other one. Stop one of them.
+          runbook: docs/operating/disaster-recovery.md#fencing-the-old-cluster
 
       - alert: HoldfastSeveralClusters
         expr: >-
@@ -78,7 +88,9 @@ groups:
           summary: "the nodes of {{ $labels.job }} form more than one cluster"
           description: >-
             Each cluster can sell the same units. This happens if a backup is restored on several nodes, or if an old
-            cluster comes back after a recovery. Keep one cluster, and stop the others.
+            cluster comes back after a recovery. Keep one cluster, and stop the others. Then add their nodes to it with
+            empty directories.
+          runbook: docs/operating/disaster-recovery.md#fencing-the-old-cluster
 
       - alert: HoldfastNotServing
         expr: holdfast_serving == 0
@@ -86,7 +98,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is running but not serving"
-          description: "The node has no leader, or is still applying its log."
+          description: >-
+            The node has no leader, or is still applying its log. Run holdfast cluster status to see which.
 
       - alert: HoldfastCommandsFail
         # Read-only mode and low disk space have their own alerts.
@@ -98,6 +111,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is the leader, but executes no commands"
           description: "Orders fail or wait. Run holdfast cluster status for the reason."
+          runbook: docs/operating/troubleshooting.md#there-is-a-leader-but-orders-fail
 
       - alert: HoldfastClientPortUnreachable
         expr: holdfast_unreachable_client_ports > 0
@@ -117,6 +131,7 @@ groups:
           description: >-
             Each election stops writes for up to a second. Look for a leader that keeps restarting, or for network or
             host stalls longer than the election timeout.
+          runbook: docs/operating/troubleshooting.md#the-leader-changes-often
 
       - alert: HoldfastMemberLags
         # A member that lacks more entries than were written in five minutes lacks one that is older than that.
@@ -129,7 +144,9 @@ groups:
         annotations:
           summary: "node {{ $labels.member }} is {{ $value }} entries behind"
           description: >-
-            The node is down, or its disk or network is too slow. Fault tolerance is reduced until it catches up.
+            The node is down, or its disk or network is too slow. Fault tolerance is reduced until it catches up. Check
+            its disk and bandwidth.
+          runbook: docs/operating/disks.md#slow-disks
 
       - alert: HoldfastEvenVoters
         # As the leader sees it. The delay leaves time to replace a node.
@@ -139,7 +156,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the cluster has an even number of voters"
-          description: "Two voters tolerate no failure, and four only one. Promote a standby with holdfast cluster promote."
+          description: >-
+            Two voters tolerate no failure, and four only one. Promote a standby with holdfast cluster promote, or add a
+            node.
+          runbook: docs/operating/membership.md
 
       # ---- disks ----
       - alert: HoldfastDiskStalled
@@ -148,14 +168,19 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the log or the state of {{ $labels.instance }} has been stalled for {{ $value | humanizeDuration }}"
-          description: "The node cannot lead, and with a stalled log it does not count toward the quorum. Check its volume and the kernel log."
+          description: >-
+            The node cannot lead, and with a stalled log it does not count toward the quorum. Check its volume and the
+            kernel log. Restart no other voter meanwhile.
+          runbook: docs/operating/disks.md#slow-disks
 
       - alert: HoldfastDiskSlow
         expr: increase(holdfast_disk_resignations_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} gave up leadership because its disk was slow or its machine paused"
-          description: "Compare holdfast_log_write_duration_seconds across the nodes."
+          description: >-
+            Check the node's volume and its machine. The alert clears after an hour.
+          runbook: docs/operating/disks.md#slow-disks
 
       - alert: HoldfastRefusesCommands
         expr: holdfast_refuses_commands == 1
@@ -165,6 +190,8 @@ groups:
           summary: "{{ $labels.instance }} rejects commands, or would as leader"
           description: >-
             Its disk is nearly full, or the other nodes cannot reach it. Run holdfast cluster status for the reason.
+            Then free disk space, or correct its address.
+          runbook: docs/operating/disks.md#low-disk-space
 
       - alert: HoldfastDiskFillsUp
         # The one-day prediction needs at least an hour of data.
@@ -177,7 +204,8 @@ groups:
           summary: "{{ $labels.instance }} is running out of disk space"
           description: >-
             Free space is {{ $value | humanize1024 }}B now, or is predicted to be within a day. Below the disk reserve,
-            the node rejects commands.
+            the node rejects commands. Add disk space, or set a history retention.
+          runbook: docs/operating/settings.md#history-retention
 
       # ---- certificates ----
       # The share of the lifetime keeps short-lived certificates quiet while they are renewed on schedule.
@@ -190,6 +218,7 @@ groups:
         annotations:
           summary: "{{ $labels.certificate }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "Replace the file. The new certificate is used without a restart."
+          runbook: docs/operating/security.md#renewing-certificates
 
       - alert: HoldfastCertificateExpiring
         expr: >-
@@ -200,6 +229,7 @@ groups:
         annotations:
           summary: "{{ $labels.certificate }} of {{ $labels.instance }} is about to expire, or has expired"
           description: "After its expiry, new connections fail while open ones keep working. Replace the file now."
+          runbook: docs/operating/security.md#renewing-certificates
 
       # ---- the state ----
       - alert: HoldfastClockWrong
@@ -210,7 +240,8 @@ groups:
           summary: "the clock of {{ $labels.instance }} is wrong"
           description: >-
             A three-node cluster tolerates one wrong clock, but not two. Correct the clock and check that NTP is
-            running.
+            running. No restart is needed.
+          runbook: docs/operating/monitoring.md#clocks
 
       - alert: HoldfastLedgerTimeWrong
         expr: max by (job) (abs(holdfast_ledger_time_offset_seconds)) > 60
@@ -221,6 +252,7 @@ groups:
           description: >-
             If the clocks are wrong, correct them now: ledger time follows a forward step after 15 minutes. If they are
             right, run `holdfast cluster confirm-time`.
+          runbook: docs/operating/monitoring.md#clocks
 
       - alert: HoldfastDiskDamaged
         expr: holdfast_damage_info == 1
@@ -229,6 +261,7 @@ groups:
         annotations:
           summary: "{{ $labels.file }} on {{ $labels.instance }} is damaged and not repaired yet"
           description: "{{ $labels.message }}. Run holdfast cluster status to see the state of the repair."
+          runbook: docs/operating/disks.md#detecting-damage
 
       - alert: HoldfastDamageRepaired
         expr: increase(holdfast_damage_repaired_total[1h]) > 0
@@ -236,9 +269,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} no longer reports damage in its {{ $labels.kind }}"
           description: >-
-            The disk may be failing. The damage event in the node's log names the file. For log-tail, the node has
-            caught up with the leader. Writes may still be lost if another node has run with --accept-log-loss or on an
-            older copy of its directory.
+            The disk may be failing, so check the kernel log and the disk's health. The damage event in the node's log
+            names the file. For log-tail, the node has caught up with the leader. Writes may still be lost if another
+            node has run with --accept-log-loss or on an older copy of its directory.
 
       # A restart resets the gauge, and must not hide the alert at once.
       - alert: HoldfastOrdersMayBeLost
@@ -247,8 +280,9 @@ groups:
         annotations:
           summary: "acknowledged orders may be lost: {{ $labels.instance }} has voted on an older copy of its directory"
           description: >-
-            Look for them in the archive, and keep the directory of any node that exits with a log conflict. See
-            "Listing lost orders" in docs/operating/disks.md.
+            Look for them in the archive, and keep the directory of any node that exits with a log conflict. When this
+            node has caught up with the leader, restart it. The alert clears an hour later.
+          runbook: docs/operating/disks.md#listing-lost-orders
 
       - alert: HoldfastScrubOverdue
         expr: time() - (holdfast_scrub_timestamp_seconds > 0) > 3 * (holdfast_scrub_interval_seconds > 0)
@@ -257,6 +291,7 @@ groups:
         annotations:
           summary: "the scrubber of {{ $labels.instance }} has not completed a pass for three intervals"
           description: "Damage may go unnoticed. Look for scrub warnings in the node's log, or raise scrub-rate."
+          runbook: docs/operating/disks.md#detecting-damage
 
       - alert: HoldfastStatesDiffer
         expr: holdfast_states_differ == 1
@@ -264,6 +299,7 @@ groups:
         annotations:
           summary: "the nodes' states differ, and no majority agrees"
           description: "The cluster cannot determine which state is correct. Run holdfast cluster verify."
+          runbook: docs/operating/disks.md#diverged-state
 
       - alert: HoldfastAuditFailed
         expr: holdfast_audit_violations > 0
@@ -271,6 +307,7 @@ groups:
         annotations:
           summary: "the state of {{ $labels.instance }} has {{ $value }} invariant violations"
           description: "The node may report wrong stock levels. Run holdfast cluster verify to list the violations."
+          runbook: docs/operating/disks.md#diverged-state
 
       - alert: HoldfastStockOvercommitted
         expr: max by (job) (increase(holdfast_stock_changes_total{kind="OVERCOMMITTED"}[1h])) > 0
@@ -279,7 +316,8 @@ groups:
           summary: "more units are reserved than are sellable"
           description: >-
             Causes include a count, a feed, damage, a forced sale, and a lot that expired or was recalled. List the SKUs
-            with holdfast stock list --overcommitted, and their orders with holdfast order list --sku SKU.
+            with holdfast stock list --overcommitted, and their orders with holdfast order list --sku SKU. Then restock
+            or cancel. The alert clears after an hour.
 
       - alert: HoldfastUnusualMovement
         expr: max by (job) (increase(holdfast_stock_changes_total{kind="UNUSUAL"}[1h])) > 0
@@ -288,15 +326,17 @@ groups:
           summary: "a loss or correction of stock was unusually large"
           description: >-
             It exceeded the settings unusual_units and unusual_percent, and was applied. Its history row is followed by
-            an UNUSUAL row, which names the SKU and the actor.
+            an UNUSUAL row, which names the SKU and the actor. Check it with the actor. The alert clears after an hour.
+          runbook: docs/guides/adjustments.md#watch-for-unusual-changes
       - alert: HoldfastBlockedLotSold
         expr: max by (job) (increase(holdfast_stock_changes_total{kind="BLOCKED_SALE"}[1h])) > 0
         labels: {severity: warning}
         annotations:
           summary: "a forced sale took units of a recalled or expired lot"
           description: >-
-            The goods may have reached a customer. The sale's history row is followed by a BLOCKED_SALE row, which
-            names the order and the lots.
+            The goods may have reached a customer. The sale's history row is followed by a BLOCKED_SALE row, which names
+            the order and the lots. Contact the customer, and take the lot off the shelf. The alert clears after an
+            hour.
       # A delivery that is booked after its first sales causes a short one.
       - alert: HoldfastShortfall
         expr: max by (job) (holdfast_stock_shortfall_levels) > 0
@@ -304,7 +344,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} stock levels have a shortfall"
-          description: "More units have left than were on the books. Book the missing deliveries, or count the stock."
+          description: >-
+            More units have left than were on the books. Book the missing deliveries, or count the stock. Find the stock
+            levels by `shortfall` in holdfast stock list -o json.
+          runbook: docs/concepts/observations.md
 
       # What is normal differs between shops: adjust the shares in the next three alerts.
       - alert: HoldfastManySoldOut
@@ -315,7 +358,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the stock levels are sold out"
-          description: "List them with holdfast stock list --low. Check that deliveries and feeds are being booked."
+          description: >-
+            List them with holdfast stock list --low. Check that deliveries and feeds are being booked. Retire SKUs that
+            you no longer sell.
 
       - alert: HoldfastManyLow
         expr: >-
@@ -326,6 +371,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the stock levels are low"
           description: "holdfast report reorder suggests what to order."
+          runbook: docs/guides/reports.md#reorder
 
       - alert: HoldfastHoldsExpire
         expr: >-
@@ -345,6 +391,7 @@ groups:
           summary: "expired history cannot be purged because it has not been exported"
           description: >-
             Disk usage keeps growing. Run holdfast export history, or change the setting history_awaits_export.
+          runbook: docs/operating/settings.md#history-retention
 
       - alert: HoldfastReadOnly
         expr: max by (job) (holdfast_read_only) == 1
@@ -354,7 +401,8 @@ groups:
           summary: "the ledger has been read-only for an hour"
           description: >-
             The read_only setting may have been left on by mistake. Run holdfast cluster status to see who set it and
-            why.
+            why. End it with holdfast settings read_only=no.
+          runbook: docs/operating/settings.md#read-only-mode
 
       # ---- load ----
       - alert: HoldfastOverloaded
@@ -363,14 +411,20 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is rejecting calls because it is overloaded"
-          description: "The load exceeds the node's capacity, or its disk is nearly full. Clients back off and retry."
+          description: >-
+            The load exceeds the node's capacity, or its disk is nearly full. Clients back off and retry. Check the disk
+            space, then reduce the load. A caller's own rate limit does not raise this alert.
+          runbook: docs/operating/troubleshooting.md#requests-are-slow-or-rejected
 
       - alert: HoldfastQueueTimeouts
         expr: increase(holdfast_queue_timeouts_total[10m]) > 20
         labels: {severity: warning}
         annotations:
           summary: "calls time out in the command queue of {{ $labels.instance }}"
-          description: "Commands arrive faster than the leader executes them. Limit the callers' calls in flight."
+          description: >-
+            Commands arrive faster than the leader executes them. Limit the callers' calls in flight. A pause of the
+            leader can cause this too. The alert clears after ten minutes.
+          runbook: docs/guides/flash-sale.md#beyond-capacity
 
       - alert: HoldfastApplyBacklog
         expr: holdfast_apply_backlog_entries > 0
@@ -381,6 +435,7 @@ groups:
           description: >-
             If it becomes the leader, orders wait until it has applied them. Compare its processor and disk with those
             of the other nodes.
+          runbook: docs/operating/disks.md#slow-disks
 
       - alert: HoldfastManyConnections
         expr: holdfast_connections / holdfast_connections_limit >= 0.8
@@ -390,7 +445,7 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its client connections"
           description: >-
             At the limit, it refuses new callers and health checks. Look for a client that leaks connections, and check
-            the limit on open files.
+            the limit on open files. If holdfast_connections_limit is below 4,096, raise that limit (ulimit -Hn).
 
       # Only statuses that a server causes. Refused commands, invalid requests and overload do not count.
       - alert: HoldfastErrorRate
@@ -416,7 +471,9 @@ groups:
           summary: "calls to {{ $labels.job }} keep failing with {{ $labels.status }}"
           description: >-
             A client's token may have expired, or its user may lack a role. The audit log has the client's address and
-            the reason, and holdfast user list shows when tokens expire.
+            the reason, and holdfast user list shows when tokens expire. Give the client a new token or the missing
+            role.
+          runbook: docs/operating/security.md#audit-log
 
       - alert: HoldfastSlow
         expr: >-
@@ -429,6 +486,7 @@ groups:
           description: >-
             Write latency depends on the disks of a majority of the voters. Check the Raft log write latency and Event
             loop panels.
+          runbook: docs/operating/troubleshooting.md#requests-are-slow-or-rejected
 
       - alert: HoldfastLoopFull
         expr: rate(holdfast_loop_cpu_seconds_total[5m]) > 0.9
@@ -438,6 +496,7 @@ groups:
           summary: "the event loop of {{ $labels.instance }} is nearly saturated"
           description: >-
             One thread handles all calls on a node. Send reads to the other nodes, or batch commands with Execute.
+            Otherwise, use a faster processor.
 
       # ---- gateways ----
       - alert: HoldfastGatewayCutOff
@@ -455,7 +514,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "gateway {{ $labels.instance }} is disconnected from the message broker"
-          description: "Incoming events wait in the broker. Stock changes are published after the gateway reconnects."
+          description: >-
+            Incoming events wait in the broker. Stock changes are published after the gateway reconnects. The gateway's
+            log has the cause.
+          runbook: docs/guides/brokers.md
 
       - alert: HoldfastGatewayNotConsuming
         expr: holdfast_gateway_consuming == 0
@@ -464,6 +526,7 @@ groups:
         annotations:
           summary: "gateway {{ $labels.instance }} is not consuming events"
           description: "Orders wait in the broker unless another gateway takes them. The gateway's log has the cause."
+          runbook: docs/guides/brokers.md#monitoring
 
       - alert: HoldfastChangesNotPublished
         # One gateway publishes at a time. The others report 0.
@@ -472,14 +535,19 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "no gateway is publishing stock changes"
-          description: "Consumers of the change feed have stale stock levels. The gateways' logs have the cause."
+          description: >-
+            Consumers of the change feed have stale stock levels. The gateways' logs have the cause. The feed catches up
+            afterwards.
 
       - alert: HoldfastChangeFeedGap
         expr: holdfast_gateway_last_gap_timestamp_seconds > 0 and time() - holdfast_gateway_last_gap_timestamp_seconds < 3600
         labels: {severity: warning}
         annotations:
           summary: "gateway {{ $labels.instance }} found a gap in the change feed"
-          description: "It continued with the oldest change that the ledger keeps. Consumers should reload their stock levels."
+          description: >-
+            It continued with the oldest change that the ledger keeps. Consumers should reload their stock levels. The
+            alert clears after an hour.
+          runbook: docs/guides/brokers.md#gaps
 
       # A gateway usually finds the loss before its first scrape, where increase() cannot see it.
       - alert: HoldfastEventsDeleted
@@ -489,7 +557,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the broker deleted events before gateway {{ $labels.instance }} read them"
-          description: "Their orders are missing from the ledger. The gateway's log has the topic and the number."
+          description: >-
+            Their orders are missing from the ledger. The gateway's log has the topic and the number. Send the events
+            again, and raise the broker's retention.
 
       - alert: HoldfastUnreadableEvents
         expr: sum by (job) (increase(holdfast_gateway_unreadable_events_total[1h])) > 0
@@ -499,6 +569,7 @@ groups:
           description: >-
             The events were not applied, so stock levels may differ from what their sender expects. They are in the
             queue holdfast.unreadable, each with the reason.
+          runbook: docs/guides/brokers.md
 
       - alert: HoldfastExpiryChecksFail
         expr: >-
@@ -509,6 +580,7 @@ groups:
         annotations:
           summary: "holds are about to expire without an answer from the order service"
           description: "Paid orders may lose their stock. The log events expiry_check and expiry_scan have the cause."
+          runbook: docs/guides/gateway.md#ask-the-order-service-before-a-hold-expires
 
       # A gateway usually finds these at its start, before its first scrape.
       - alert: HoldfastPaidOrderLost
@@ -518,7 +590,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "gateway {{ $labels.instance }} found a paid order whose hold has expired, and which has no units"
-          description: "Check first whether the shop has refunded or served the order. If not, find stock for it, or refund it once the order service answers `release`. The log event `paid order lost` or `paid order left expired` has the order."
+          description: >-
+            The log event `paid order lost` or `paid order left expired` has the order. Check first whether the shop has
+            refunded or served it. To deliver it, restock if necessary, and run holdfast order confirm ORDER
+            --reacquire. To refund it, first make your order service answer its expiry check with `release`, or the
+            gateway may still confirm it.
 
       - alert: HoldfastReleasedOrderPaid
         expr: >-
@@ -527,7 +603,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "gateway {{ $labels.instance }} received a payment for an order that had been released as unpaid"
-          description: "A timeout may have overtaken the payment. Unless the shop has cancelled the order, take its units again or refund it. The log event `released order paid` has the order."
+          description: >-
+            A timeout may have overtaken the payment. The log event `released order paid` has the order. Unless the shop
+            has cancelled it, run holdfast order confirm ORDER --reacquire, or refund it. Send timeouts only for unpaid
+            orders.
+          runbook: docs/guides/brokers.md#incoming-events
 
       - alert: HoldfastCancelledOrderSold
         expr: >-
@@ -543,7 +623,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "gateway {{ $labels.instance }} could not find out whether expired holds were paid"
-          description: "The log event late_check has the orders and the cause."
+          description: >-
+            The log event late_check has the orders and the cause. Check whether those orders were paid.
 
       - alert: HoldfastEventLinesDiffer
         expr: >-
@@ -552,7 +633,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "gateway {{ $labels.instance }} received a cancellation or payment whose lines differ from its order"
-          description: "The log event `lines differ` has the order."
+          description: >-
+            The log event `lines differ` has the order. Correct that order.
+          runbook: docs/reference/brokers.md#lines-of-cancellations-and-payments
 
       # ---- backups and the archive ----
       - alert: HoldfastArchiverDown
@@ -561,7 +644,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the archiver {{ $labels.instance }} is down"
-          description: "New writes are not archived. The nodes retain the log for it only up to held-log-bytes."
+          description: >-
+            New writes are not archived. The nodes retain the log for it only up to held-log-bytes. Start the archiver
+            before they trim it.
+          runbook: docs/operating/archive.md
 
       - alert: HoldfastArchiveLags
         expr: holdfast_archive_lag_seconds > 60
@@ -569,7 +655,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the archive is {{ $value | humanizeDuration }} behind"
-          description: "A disaster now would lose that much. The log of {{ $labels.instance }} has the cause."
+          description: >-
+            A disaster now would lose that much. The log of {{ $labels.instance }} has the cause: the destination or the
+            cluster is unavailable, or a base backup is in progress after a gap.
 
       - alert: HoldfastArchiveGap
         # An archiver that was down usually finds the gap before its first scrape.
@@ -579,7 +667,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the archive of {{ $labels.instance }} has a new gap"
-          description: "Times within the gap cannot be restored; holdfast archive list shows them. Later ones can."
+          description: >-
+            Times within the gap cannot be restored; holdfast archive list shows them. Later ones can. Raise
+            held-log-bytes. The alert clears after an hour.
+          runbook: docs/operating/archive.md#failures
 
       - alert: HoldfastArchiveDamaged
         # An archiver may find the damage before its first scrape.
@@ -589,7 +680,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the archiver {{ $labels.instance }} has found missing or damaged data"
-          description: "Its log says whether the damage is in the archive or on a node. Run holdfast archive check."
+          description: >-
+            Its log says whether the damage is in the archive or on a node. Run holdfast archive check for the archive,
+            or holdfast cluster verify for a node.
+          runbook: docs/operating/archive.md#checking-an-archive
 
       - alert: HoldfastArchiveDiverged
         expr: holdfast_archive_diverged == 1
@@ -597,7 +691,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "a restore would not use the timeline that {{ $labels.instance }} archives"
-          description: "Find the timeline that is out of service with holdfast archive list, and run holdfast archive abandon."
+          description: >-
+            Find the timeline that is out of service with holdfast archive list, and run holdfast archive abandon. Then
+            stop that timeline's cluster.
+          runbook: docs/operating/archive.md#diverged-timelines
 
       - alert: HoldfastArchiveNotPruned
         expr: increase(holdfast_archive_errors_total{task="prune"}[30m]) > 0
@@ -606,6 +703,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot prune its archive"
           description: "The archive keeps growing. It may be damaged, or --scratch may lack space. Read the archiver's log, and run holdfast archive check."
+          runbook: docs/operating/archive.md#checking-an-archive
 
       - alert: HoldfastBaseBackupOverdue
         expr: >-
@@ -624,6 +722,7 @@ groups:
         annotations:
           summary: "the archive of {{ $labels.instance }} has not passed a check for over a week"
           description: "Run holdfast archive check, and schedule it weekly."
+          runbook: docs/operating/archive.md#checking-an-archive
 
       - alert: HoldfastBackupOverdue
         # A node forgets the time when it restarts. Silent until the first backup, and if there is an archive.
@@ -635,6 +734,7 @@ groups:
         annotations:
           summary: "the last backup is {{ $value | humanizeDuration }} old"
           description: "Check the job that runs holdfast backup."
+          runbook: docs/operating/backup.md
 
       - alert: HoldfastBackupNotValid
         # Releases before ledger version 6 do not report their verification, and neither does an archiver.
@@ -648,6 +748,7 @@ groups:
         annotations:
           summary: "the last backup was copied, but has not passed verification"
           description: "Read the output of holdfast backup. Its machine may need an upgrade to the nodes' release."
+          runbook: docs/operating/backup.md
 
       - alert: HoldfastVerifyOverdue
         # Silent until the first verification.

@@ -8,6 +8,7 @@ import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
 import grpc
+import yaml
 from holdfast.v1 import cluster_pb2, ledger_pb2
 
 from cluster import reserve, set_stock
@@ -157,10 +158,14 @@ class Shipped(harness.TestCase):
         output, status = promtool("check", "config", "--syntax-only", str(config))
         self.assertEqual(status, 0, output)
 
-    def test_the_manual_has_advice_for_every_alert(self):
-        alerts = re.findall(r"(?s)- alert: (\w+).*?severity: (\w+)", (MONITORING / "holdfast.rules.yml").read_text())
-        rows = re.findall(r"(?m)^\| (\*\*)?(Holdfast\w+)\** \|", (SOURCES / "docs/operating/monitoring.md").read_text())
-        self.assertCountEqual([(name, "critical" if bold else "warning") for bold, name in rows], alerts)
+    def test_every_alert_has_advice(self):
+        groups = yaml.safe_load((MONITORING / "holdfast.rules.yml").read_text())["groups"]
+        alerts = [rule for group in groups for rule in group["rules"] if "alert" in rule]
+        self.assertTrue(alerts)
+        for alert in alerts:
+            with self.subTest(alert["alert"]):
+                self.assertIn(alert["labels"]["severity"], ("critical", "warning"))
+                self.assertTrue(alert["annotations"].get("description"))
 
 
 class Alerts(harness.TestCase):

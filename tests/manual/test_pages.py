@@ -46,6 +46,13 @@ class Links(unittest.TestCase):
         missing = [line for line in found.stdout.splitlines() if not (SOURCES / line.rpartition(":")[2]).exists()]
         self.assertEqual(missing, [])
 
+    def test_the_runbooks_of_the_alerts_exist(self):
+        rules = (SOURCES / "packaging/monitoring/holdfast.rules.yml").read_text()
+        sections = re.findall(r"^ +runbook: (\S+)#(\S+)$", rules, re.MULTILINE)
+        self.assertTrue(sections)
+        missing = [f"{page}#{to}" for page, to in sections if to not in pages.anchors((SOURCES / page).read_text())]
+        self.assertEqual(missing, [])
+
 
 def numbers_in(text):
     """A range, such as 0.4–0.6, counts as one number."""
