@@ -13,8 +13,9 @@
  *
  * A request with a known id and the same fields gets the stored verdict. With different fields it
  * gets IDEMPOTENCY_MISMATCH. Fields are decoded and normalized before they are hashed, so a retry
- * may use another protocol. The actor, remark and metadata are not hashed. From ledger version 4
- * on, different fields make a new request if the two senders are different authenticated users
+ * may use another protocol. The actor, remark and metadata are not hashed. Nor is
+ * expected_last_index, which a restarted client would read anew. From ledger version 4 on,
+ * different fields make a new request if the two senders are different authenticated users
  * (shared_ids.h).
  *
  * Invariant: once a refusal has been reported to the caller, no attempt of that request changes
@@ -168,9 +169,10 @@ static struct hash128 hash_command_fields(struct ledger *ledger,
         write_u32(fields, lines->items[i].warehouse);
         write_i64(fields, lines->items[i].quantity);
     }
-    ledger_command_write_fields(fields, command,
-                                ledger_command_later_fields(command) &
-                                    ~(HASHED_ALWAYS | LEDGER_FIELD_SET(metadata)));
+    ledger_command_write_fields(
+        fields, command,
+        ledger_command_later_fields(command) &
+            ~(HASHED_ALWAYS | LEDGER_FIELD_SET(metadata) | LEDGER_FIELD_SET(expected_last_index)));
     if (ledger_command_has_sources(command)) {
         write_no_warehouse_checksum(fields, command);
     }

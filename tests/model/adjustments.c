@@ -301,6 +301,7 @@ static void approve(struct model *model, const struct ledger_command *command,
     asked.approved_by = command->actor;
     asked.asked_ms = record.asked_ms;
     asked.has_expected_version = false;
+    asked.has_expected_last_index = false;
     if (record.from.index != 0) {
         bool moves = !record.is_set && asked.kind != LEDGER_UNDO_IMPORT;
         asked.adjustment = command->adjustment;

@@ -209,7 +209,7 @@ static bool is_of_version_6(const struct ledger_command *command)
 
 static bool is_of_version_7(const struct ledger_command *command)
 {
-    return command->lasting_id;
+    return command->lasting_id || command->has_expected_last_index;
 }
 
 /* A batch is as new as its newest member. */

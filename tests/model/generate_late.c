@@ -63,6 +63,15 @@ static void observe(struct shop *shop, struct ledger_command *command)
     }
 }
 
+/* The books lack the current entry, so even the index that they have may be outdated. */
+static void expect_last_index(const struct shop *shop, struct ledger_command *command)
+{
+    struct stock_record stock;
+    bool exists = model_stock_at(shop->books, command->sku, command->warehouse, UINT64_MAX, &stock);
+    command->has_expected_last_index = true;
+    command->expected_last_index = exists && shop->round % 20 != 0 ? stock.last_index : 0;
+}
+
 static void keep_stock(struct shop *shop, struct ledger_command *command, uint32_t what)
 {
     struct generator *g = shop->g;
@@ -97,6 +106,10 @@ static void keep_stock(struct shop *shop, struct ledger_command *command, uint32
         command->import_id = chance(g, 750) ? recent_id(shop, "import", 20) : bytes_of(NULL, 0);
     } else {
         command->kind = LEDGER_RETIRE_SKU;
+    }
+    if ((command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_SET_POLICY) &&
+        model_version(shop->books) >= 7 && shop->round % 5 == 0) {
+        expect_last_index(shop, command);
     }
 }
 

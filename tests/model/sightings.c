@@ -416,6 +416,9 @@ enum ledger_verdict sightings_set_stock(struct model *model, const struct ledger
     if (command->has_expected_version && command->expected_version != now.version) {
         return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
+    if (command->has_expected_last_index && command->expected_last_index != now.last_index) {
+        return LEDGER_VERSION_MISMATCH;
+    }
     if (sighting.time_ms <
         (sighting.is_feed ? stock_newest_observed_ms(&now) : stock_observed_ms(&now))) {
         if (now.observed.import != 0) {

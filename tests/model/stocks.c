@@ -379,6 +379,11 @@ static void set_policy(struct model *model, const struct ledger_command *command
     }
     struct stock_record wanted = *state_stock_now(stock);
     struct stock_record before = wanted;
+    if (command->has_expected_last_index && command->expected_last_index != before.last_index) {
+        result->verdict = LEDGER_VERSION_MISMATCH;
+        rules_show_stock(model, command, result);
+        return;
+    }
     if (command->has_backorder_limit && command->backorder_limit > 0 && before.quota_count > 0) {
         result->verdict = LEDGER_LIMIT_EXCEEDED;
         return;

@@ -363,6 +363,10 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     if (plan->has_erp) {
         shelf_add_options(command, random, origin);
         command->lasting_id = command->kind == LEDGER_RETURN_ORDER && origin->total % 2 == 0;
+        /* The index is 0, which only a stock level that does not exist has. */
+        command->has_expected_last_index =
+            (command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_SET_POLICY) &&
+            origin->total % 17 == 0;
     }
     if (plan->has_flash_sale) {
         flash_sale_add_options(request, place, random, origin);

@@ -423,6 +423,12 @@ typedef struct hf_request {
      * that has lots. Requires ledger version 5. */
     const char *expires_after;
     bool all; /* ReturnOrder: instead of lines: return all sold units not yet returned */
+    bool has_expected_last_index; /* SetStock, SetPolicy */
+    /* SetStock, SetPolicy: Refuse with VERSION_MISMATCH unless this is the stock level's
+     * last_index, or 0 if it does not exist. Unlike expected_version, it detects every change,
+     * including a hold, a policy and a retirement. Retries are not compared by it. Requires
+     * ledger version 7. */
+    uint64_t expected_last_index;
     /* End of generated code */
     /* clang-format on */
 } hf_request;

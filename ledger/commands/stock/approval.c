@@ -136,7 +136,9 @@ static void load_requested_command(struct approval *approval)
                                                                         : 0;
         requested->pending_since_ms = record->from.index != 0 ? adjustment_time_ms(record) : 0;
     }
-    requested->has_expected_version = false; /* it was checked at the time of the request */
+    /* The preconditions were checked at the time of the request. */
+    requested->has_expected_version = false;
+    requested->has_expected_last_index = false;
     requested->asked_ms = record->asked_ms;
     requested->adjustment = record->from.index != 0 ? approval->slot->number : 0;
     requested->approved_by = approval->command->actor;

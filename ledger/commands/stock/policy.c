@@ -22,6 +22,10 @@ static enum ledger_verdict check(struct ledger *ledger, const struct ledger_comm
     if (ledger_import_of(ledger, command).is_undone) {
         return LEDGER_IMPORT_UNDONE;
     }
+    if (!ledger_check_last_index(command, slot, result)) {
+        ledger_result_stock(result, command, slot);
+        return LEDGER_VERSION_MISMATCH;
+    }
     if (command->has_backorder_limit && command->backorder_limit != 0 &&
         slot->record.quota_count != 0) {
         result->message =

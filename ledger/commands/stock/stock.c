@@ -99,6 +99,17 @@ void ledger_save_stock_bookkeeping(struct ledger *ledger, struct stock_slot *slo
     }
 }
 
+bool ledger_check_last_index(const struct ledger_command *command, const struct stock_slot *slot,
+                             struct ledger_result *result)
+{
+    if (command->has_expected_last_index &&
+        command->expected_last_index != slot->record.last_index) {
+        result->message = "the stock level has changed since it was read; read it again";
+        return false;
+    }
+    return true;
+}
+
 void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, bool changes)
 {
     assert(slot->found);

@@ -28,6 +28,9 @@ void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot);
 /* Saves internal bookkeeping. Unlike ledger_save_stock, leaves updated_ms and last_index
  * unchanged. */
 void ledger_save_stock_bookkeeping(struct ledger *ledger, struct stock_slot *slot);
+/* Returns false, and sets the result's message, if the command's expected_last_index is not met. */
+bool ledger_check_last_index(const struct ledger_command *command, const struct stock_slot *slot,
+                             struct ledger_result *result);
 /*
  * Records that the stock level was counted now. SetStock and UndoImport call this too. The caller
  * saves the stock level. Pass true for `changes` if the command is about to change on_hand. Earlier

@@ -195,6 +195,9 @@ static enum ledger_verdict check_set(struct stock_command *set,
     if (has_version_mismatch(set)) {
         return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
+    if (!ledger_check_last_index(command, set->posting.stock, set->result)) {
+        return LEDGER_VERSION_MISMATCH;
+    }
     if (observation_is_stale(observation, &set->posting.stock->record)) {
         set->result->message =
             "the stock level has a newer observation, so this one changes nothing";

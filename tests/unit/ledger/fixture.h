@@ -80,6 +80,7 @@
  * net-backordered orders-until=DURATION damaged=N inspection=N (set)
  * dry-run continue=SKU (undo), prefix=TEXT in=WAREHOUSE (complete IMPORT)
  * till (the caller lacks the role stock), lasting (the id is kept for order_retention)
+ * last-index=N (set and policy; the entries have the indexes 2, 4, 6 and so on)
  * into=WAREHOUSE as=CONDITION discard (receive and return)
  *
  * Commands that need a request id get a fresh one unless they say id= or no-id; adjust has the

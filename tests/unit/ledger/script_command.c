@@ -187,6 +187,9 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
     } else if ((value = words_option(word, "version=")) != NULL) {
         command->has_expected_version = true;
         command->expected_version = (uint64_t)words_number(words, value);
+    } else if ((value = words_option(word, "last-index=")) != NULL) {
+        command->has_expected_last_index = true;
+        command->expected_last_index = (uint64_t)words_number(words, value);
     } else if ((value = words_option(word, "low=")) != NULL) {
         command->has_low_stock_threshold = true;
         command->low_stock_threshold = words_number(words, value);

@@ -158,6 +158,25 @@ static const struct fixture_case cases[] = {
                                                           "retire A => OK 7/0 v2 retired\n"
                                                           "return o A=1 into=2 => OK DEDUCTED\n"
                                                           "stock A@2 => 1/0 v1\n"},
+    {"expected_last_index detects what the version does not",
+     "set A 10 last-index=0 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set A 12 version=1 last-index=2 => VERSION_MISMATCH 10/0 v1 retired\n"
+     "policy A safety=3 last-index=2 => VERSION_MISMATCH 10/0 v1 retired\n"
+     "set A 12 last-index=0 => VERSION_MISMATCH 10/0 v1 retired\n"
+     "set A 12 last-index=4 => OK 12/0 v2\n"
+     "set B 1 last-index=4 => VERSION_MISMATCH\n"},
+    {"a retry is not compared by expected_last_index",
+     "set A 10 => OK 10/0 v1\n"
+     "set A 12 id=r last-index=2 => OK 12/0 v2\n"
+     "sell o A=5 => OK DEDUCTED\n"
+     "set A 12 id=r last-index=6 => OK replayed 12/0 v2\n"
+     "stock A => 7/0 v3\n"},
+    {"version 6 has no expected_last_index",
+     "version 1\n"
+     "raise 6 => OK\n"
+     "set A 10 last-index=0 => MALFORMED_COMMAND\n"
+     "policy A safety=1 last-index=0 => MALFORMED_COMMAND\n"},
 };
 
 int main(void)
