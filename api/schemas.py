@@ -43,7 +43,8 @@ OTHERS: Mapping[int, Schema] = {
 SIGNED = "change"
 
 # Quantities are 2^53-1 at most. Sums of them may be more.
-SUMS = {"StockSum", "StockPlace", "KindSum", "ReportRow", "ReportDay", "ReportClass", "ReorderAdvice", "CountAccuracy"}
+SUMS = {"StockSum", "StockPlace", "KindSum", "ReportRow", "ReportDay", "ReportClass", "ReorderAdvice", "CountAccuracy",
+        "MovementSummary", "ReasonUnits"}
 # Generators cannot read a type that is an integer or a string, so only the description mentions strings.
 LARGE_SUMS = "A sum above 2^53-1 is returned as a decimal string, which a generated client may be unable to read."
 

@@ -281,7 +281,7 @@ type LedgerClient interface {
 	SumHistory(ctx context.Context, in *SumHistoryRequest, opts ...grpc.CallOption) (*SumHistoryResponse, error)
 	// Returns stock levels as of a past time.
 	ListPastStock(ctx context.Context, in *ListPastStockRequest, opts ...grpc.CallOption) (*ListPastStockResponse, error)
-	// Computes a report on sales, turnover, reordering or counts. The first page may take seconds.
+	// Computes a report on sales, movements, reordering or counts. The first page may take seconds.
 	GetReport(ctx context.Context, in *GetReportRequest, opts ...grpc.CallOption) (*GetReportResponse, error)
 	// Streams the change feed in log order. A client that resumes from its last position, on any node, receives each
 	// event once. Requires ledger version 2.
@@ -1189,7 +1189,7 @@ type LedgerServer interface {
 	SumHistory(context.Context, *SumHistoryRequest) (*SumHistoryResponse, error)
 	// Returns stock levels as of a past time.
 	ListPastStock(context.Context, *ListPastStockRequest) (*ListPastStockResponse, error)
-	// Computes a report on sales, turnover, reordering or counts. The first page may take seconds.
+	// Computes a report on sales, movements, reordering or counts. The first page may take seconds.
 	GetReport(context.Context, *GetReportRequest) (*GetReportResponse, error)
 	// Streams the change feed in log order. A client that resumes from its last position, on any node, receives each
 	// event once. Requires ledger version 2.

@@ -995,6 +995,37 @@ typedef struct hf_v1_count_accuracy {
     int64_t units_short; /* missing */
 } hf_v1_count_accuracy;
 
+/* The adjustments that have one reason. */
+typedef struct hf_v1_reason_units {
+    const char *reason; /* empty for the sum of all reasons after the first 100 */
+    int64_t added;
+    int64_t removed; /* 0 or negative */
+} hf_v1_reason_units;
+
+/* The opening quantity, the changes by cause, and their sum, the closing quantity. All are
+ * signed: departures are negative, and so is the quantity of a stock level with a shortfall. */
+typedef struct hf_v1_movement_summary {
+    int64_t opening;
+    int64_t deliveries; /* from suppliers */
+    int64_t transfers_in;
+    /* deliveries and transfers in that were booked before ledger version 7 */
+    int64_t unknown_receipts;
+    int64_t transfers_out;
+    int64_t sales;
+    int64_t returns;
+    int64_t write_offs;
+    int64_t adjustments;
+    int64_t counts; /* corrections by counts */
+    int64_t sets; /* corrections by SetStock and imports */
+    int64_t offsets; /* corrections that offset late movements, or undo imports */
+    int64_t closing;
+    size_t reasons_count;
+    const hf_v1_reason_units *const *reasons; /* the parts of `adjustments`, by reason */
+    /* Stock levels for which the history does not show whether a correction belongs to the
+     * period: 0 or 1 in a row. */
+    uint64_t estimated_levels;
+} hf_v1_movement_summary;
+
 /* The figures of a SKU in the selected warehouses, of a stock level, or of a count. */
 typedef struct hf_v1_report_row {
     const char *sku;
@@ -1022,6 +1053,8 @@ typedef struct hf_v1_report_row {
     const char *count_id; /* these two: ACCURACY */
     const hf_v1_count_accuracy *accuracy;
     int64_t sellable; /* at the end of the period */
+    /* MOVEMENTS, which sets only this, sku, name and warehouse */
+    const hf_v1_movement_summary *movements;
 } hf_v1_report_row;
 
 /* 24 hours of the period, counted from `since`. */
@@ -1054,11 +1087,11 @@ typedef struct hf_v1_get_report_response {
     int64_t incomplete_until_ms;
     int64_t since_ms;
     int64_t until_ms;
-    uint64_t row_count; /* on all pages */
+    uint64_t row_count; /* on all pages; MOVEMENTS sets this and `totals` only with totals_only */
     /* of all selected stock levels or counts, including those without a row */
     const hf_v1_report_row *totals;
     size_t days_count;
-    const hf_v1_report_day *const *days; /* not for REORDER and ACCURACY */
+    const hf_v1_report_day *const *days; /* not for REORDER, ACCURACY and MOVEMENTS */
     size_t classes_count;
     const hf_v1_report_class *const *classes; /* ABC */
     size_t low_stock_count;
@@ -1546,11 +1579,12 @@ typedef struct hf_v1_get_report_request {
     bool by_occurred;
     /* As in other reads. With at most 100 rows and no page_token, an earlier result that is at
      * most this old is returned at once, and refreshed in the background. STALE allows only such
-     * a request, and accepts a node's state of any age. */
+     * a request, and accepts a node's state of any age. MOVEMENTS keeps no results. */
     int64_t max_age_ms;
+    bool totals_only; /* MOVEMENTS: return `totals` and row_count, and no rows */
 } hf_v1_get_report_request;
 
-/* Computes a report on sales, turnover, reordering or counts. The first page may take seconds. */
+/* Computes a report on sales, movements, reordering or counts. The first page may take seconds. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_get_report(
     hf_client *client, const hf_v1_get_report_request *request,
     const hf_call_options *options, hf_v1_get_report_response **out);

@@ -210,6 +210,10 @@ typedef enum hf_v1_report_kind {
     HF_V1_REPORT_KIND_OVERVIEW = 7, /* as BEST_SELLERS, and with low_stock */
     /* stock levels with units on hand at the end of the period, unranked */
     HF_V1_REPORT_KIND_STOCK = 8,
+    /* Stock levels with a quantity or a movement in the period, unranked. Each page continues
+     * the scan of the previous one. INVALID_ARGUMENT: the period begins in history that was
+     * purged. */
+    HF_V1_REPORT_KIND_MOVEMENTS = 9,
 } hf_v1_report_kind;
 
 typedef enum hf_v1_unverified_stock_reason {

@@ -170,7 +170,8 @@ class ForGenerators(unittest.TestCase):
         schemas = DOCUMENT["components"]["schemas"]
         for name, key in (("CommandResult", "logIndex"), ("Stock", "warehouse"), ("StockSum", "onHand")):
             self.assertEqual(schemas[name]["properties"][key]["format"], "int64", key)
-        for name in ("StockSum", "StockPlace", "KindSum", "ReportRow", "ReportDay", "ReportClass", "ReorderAdvice", "CountAccuracy"):
+        for name in ("StockSum", "StockPlace", "KindSum", "ReportRow", "ReportDay", "ReportClass", "ReorderAdvice", "CountAccuracy",
+                     "MovementSummary", "ReasonUnits"):
             self.assertIn("above 2^53-1 is returned as a decimal string", schemas[name]["description"])
 
     def test_status_200_of_a_batch_is_not_called_a_success(self):
