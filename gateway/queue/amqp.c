@@ -200,6 +200,7 @@ static bool handle_delivery(struct amqp *broker, const amqp_basic_deliver_t *del
     if (message == NULL) {
         return false;
     }
+    message->is_first_delivery = !delivery->redelivered;
     if (broker->first == NULL) {
         broker->first = message;
     } else {

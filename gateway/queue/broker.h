@@ -140,7 +140,10 @@ struct broker_message {
      * ce-id; "" or NULL if there are none. They count only for an event without any other id. */
     char *fallback_id;
     char *fallback_sender;
-    bool is_reread; /* its offset was acknowledged before the queue was shortened */
+    /* A redelivery has the same position, and a copy that the sender publishes has another. It is
+     * empty on AMQP, which sets is_first_delivery instead. */
+    struct buffer position;
+    bool is_first_delivery; /* false if it is unknown */
 };
 
 void broker_message_free(struct broker_message *message);

@@ -60,6 +60,7 @@ extern const struct broker_protocol rocketmq_protocol;
 static inline void broker_message_free_fields(struct broker_message *message)
 {
     buffer_free(&message->body);
+    buffer_free(&message->position);
     free(message->key);
     free(message->type);
     free(message->id);

@@ -28,13 +28,23 @@ struct delivery *delivery_new(struct broker_message *message, const struct event
     return delivery;
 }
 
+static struct stage_id format_id(const char *prefix, struct hash128 hash)
+{
+    struct stage_id id;
+    snprintf(id.text, sizeof id.text, "%s:%016" PRIx64 "%016" PRIx64, prefix, hash.high, hash.low);
+    return id;
+}
+
 struct stage_id delivery_stage_id(const struct delivery *delivery, enum delivery_stage stage)
 {
-    const struct hash128 hash = hash128_of(bytes_of_string(delivery->event.request_id));
-    struct stage_id id;
-    snprintf(id.text, sizeof id.text, "%s:%016" PRIx64 "%016" PRIx64,
-             stage == STAGE_ORDER_FOUND ? "waited" : "late", hash.high, hash.low);
-    return id;
+    return format_id(stage == STAGE_ORDER_FOUND ? "waited" : "late",
+                     hash128_of(bytes_of_string(delivery->event.request_id)));
+}
+
+struct stage_id delivery_wait_id(const struct delivery *delivery)
+{
+    return format_id("wait-end", hash128_of_pair(bytes_of_string(delivery->event.request_id),
+                                                 buffer_bytes(&delivery->message->position)));
 }
 
 hf_request delivery_request(struct delivery *delivery)

@@ -54,6 +54,8 @@ struct delivery *delivery_new(struct broker_message *message, const struct event
 
 /* Returns the request id for a stage after STAGE_FIRST. */
 struct stage_id delivery_stage_id(const struct delivery *delivery, enum delivery_stage stage);
+/* Returns the request id under which the end of the message's wait is recorded. */
+struct stage_id delivery_wait_id(const struct delivery *delivery);
 /* Returns the request for the current stage. It points into the delivery. */
 hf_request delivery_request(struct delivery *delivery);
 /* Replaces the comparison, and takes ownership of `order`, which may be NULL. */

@@ -111,31 +111,34 @@ static bool came_early(const struct delivery *delivery, const hf_result *result)
             delivery->event.request.command.kind == HF_RELEASE);
 }
 
-/* The shop has received this failure before, and may have sent the event again under a new id. So
- * the event must not succeed now, unless it did then. */
-static bool handle_reread_refusal(struct executor *executor, size_t at, hf_result result)
+/* Returns true if another delivery of the same message may have waited in vain. */
+static bool may_have_failed(const struct delivery *delivery)
 {
-    struct delivery *delivery = executor->batch[at];
+    return delivery->event.row->action->may_repeat && !delivery->message->is_first_delivery;
+}
+
+/* After a failure, the shop may send the event again under a new id. A redelivery of the failed
+ * message must then fail too, unless a copy with the same id has succeeded. */
+static bool agree_with_other_deliveries(struct executor *executor, const struct delivery *delivery,
+                                        bool *has_failed)
+{
+    if (!delivery->event.row->action->may_repeat || !(*has_failed || may_have_failed(delivery))) {
+        return true;
+    }
+    const bool was_failure = *has_failed;
     bool is_booked = false;
-    if (!executor_find_second_attempt(executor, delivery, &is_booked)) {
+    if (!executor_record_wait_end(executor, delivery, has_failed) ||
+        (*has_failed && !was_failure &&
+         !executor_find_second_attempt(executor, delivery, &is_booked))) {
         return false;
     }
-    if (is_booked) {
-        delivery->stage = STAGE_ORDER_FOUND;
-        return execute_range(executor, at, 1);
-    }
-    finish(executor, take(executor, at),
-           (struct event_outcome){.result = result, .is_provisional = true});
+    *has_failed = *has_failed && !is_booked;
     return true;
 }
 
 static bool handle_early_event(struct executor *executor, size_t at, hf_result result)
 {
     struct delivery *delivery = executor->batch[at];
-    if (delivery->message->is_reread && delivery->event.row->action->may_repeat &&
-        result.replayed && !delivery->missed_order) {
-        return handle_reread_refusal(executor, at, result);
-    }
     delivery->missed_order = true;
     if (!delivery->has_waited) {
         begin_wait(executor, take(executor, at));
@@ -145,20 +148,22 @@ static bool handle_early_event(struct executor *executor, size_t at, hf_result r
     if (!check_early_again(executor, delivery, &is_early)) {
         return false;
     }
-    bool exists = delivery->comparison.order.verdict == HF_OK;
-    if (!is_early) {
-        delivery->stage = STAGE_ORDER_FOUND;
-        return execute_range(executor, at, 1);
-    }
-    if (!delivery->is_wait_over) {
+    if (is_early && !delivery->is_wait_over) {
         begin_wait(executor, take(executor, at));
         return true;
     }
-    if (exists && event_action_is_payment(delivery->event.row->action)) {
-        delivery->stage = STAGE_ORDER_FOUND; /* it takes what is held */
+    const bool lacks_line = is_early && delivery->comparison.order.verdict == HF_OK;
+    /* A payment takes what is held. */
+    bool has_failed =
+        is_early && !(lacks_line && event_action_is_payment(delivery->event.row->action));
+    if (!agree_with_other_deliveries(executor, delivery, &has_failed)) {
+        return false;
+    }
+    if (!has_failed) {
+        delivery->stage = STAGE_ORDER_FOUND;
         return execute_range(executor, at, 1);
     }
-    if (exists && result.verdict == HF_ORDER_NOT_FOUND) { /* the stored refusal is out of date */
+    if (lacks_line && result.verdict == HF_ORDER_NOT_FOUND) { /* that refusal is out of date */
         result.verdict = HF_QUANTITY_EXCEEDS_OPEN;
         result.message = "the order has no line for a product that the event lists";
     }
@@ -599,7 +604,8 @@ static bool look_up(struct executor *executor, struct waiting_order *order)
 static void end_wait(struct executor *executor, struct waiting_order *order)
 {
     struct delivery *first = order->deliveries.first;
-    if (order->is_ready && first->missed_order && first->stage == STAGE_FIRST) {
+    if (order->is_ready && first->missed_order && !may_have_failed(first) &&
+        first->stage == STAGE_FIRST) {
         first->stage = STAGE_ORDER_FOUND;
     }
     first->is_late_check_done = first->awaits_late_check && order->is_ready;

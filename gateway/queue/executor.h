@@ -11,7 +11,8 @@
  * The ledger stores a refusal under the event's request id. Once the order and its lines exist, the
  * event is therefore executed under a second id, and once an expired order is reacquired, under a
  * third. Both are derived from the first. A duplicate takes the same steps, so the event takes
- * effect once.
+ * effect once. If a parcel, release or return waits in vain, that is recorded too, so that a
+ * redelivery of its message fails again.
  */
 #ifndef GATEWAY_QUEUE_EXECUTOR_H
 #define GATEWAY_QUEUE_EXECUTOR_H

@@ -185,3 +185,36 @@ bool executor_choose_ids(struct executor *executor, struct delivery *const *deli
     }
     return ok;
 }
+
+/* The record is the stored refusal of the event's request for an order that does not exist:
+ * REQUEST_EXPIRED, unless the wait has failed. If the token works, but its scope does not allow
+ * that request, there is no record. */
+bool executor_record_wait_end(struct executor *executor, const struct delivery *delivery,
+                              bool *has_failed)
+{
+    hf_client *client = executor->worker->client;
+    const struct stage_id id = delivery_wait_id(delivery);
+    hf_request request = delivery->event.request;
+    request.command.order_id = PROBE_ORDER;
+    request.command.request_id = id.text;
+    request.command.requested_at_ms = *has_failed ? HF_UNDATED : OUTDATED_REQUEST_MS;
+    assert(request.command.line_count > 0); /* or a release would create the order */
+    bool is_done = false;
+    bool ok = executor->keep_alive(executor->context);
+    while (ok && !is_done) {
+        hf_results *results;
+        hf_verdict verdict =
+            hf_execute_requests(client, &request, 1, &executor_call_options, &results);
+        is_done = true;
+        if (batch_has_verdicts(results)) {
+            *has_failed = results->items[0].verdict != HF_REQUEST_EXPIRED;
+        } else if (verdict != HF_INVALID_ARGUMENT &&
+                   !(verdict == HF_DENIED &&
+                     order_try_reading(client, &executor_call_options, PROBE_ORDER) > 0)) {
+            is_done = false;
+            ok = executor_may_retry(executor, batch_failure_message(results));
+        }
+        hf_free(results);
+    }
+    return ok;
+}

@@ -27,6 +27,10 @@ bool executor_find_sku(struct executor *executor, const char *sku, bool *is_stoc
 /* Sets *is_booked if the event has changed its order under the id of STAGE_ORDER_FOUND. */
 bool executor_find_second_attempt(struct executor *executor, const struct delivery *delivery,
                                   bool *is_booked);
+/* Records in the ledger that the message's wait has ended as *has_failed says, unless an earlier
+ * delivery has recorded its end. Sets *has_failed to the recorded end. */
+bool executor_record_wait_end(struct executor *executor, const struct delivery *delivery,
+                              bool *has_failed);
 /* Decides which request id each of up to EVENT_BATCH events uses, and clears its sourceless_id. An
  * event keeps that id if the ledger has a verdict on the same request under it. */
 bool executor_choose_ids(struct executor *executor, struct delivery *const *deliveries,

@@ -333,6 +333,40 @@ class Faults(QueueCase):
             self.assertEqual(told["id"], "OrderCreated:killed")  # the first one may have said it after all
         self.assertEqual(self.stock_of(product), (6, 0))
 
+    def test_a_failed_return_stays_failed_if_its_acknowledgement_is_lost(self):
+        product = self.new_stock(10)
+        path = harness.WORK.new("events") / "events.conf"
+        path.write_text("Refund = return\n")
+        options = ("--events", path, "--events-wait", "3s", "--log-operations", "on")
+        gateway = self.start_gateway(*options)
+        shop = self.open_shop("*")
+        order = f"refunded-{product}"
+
+        def refund(event_id):
+            shop.send("Refund", {"order_id": order, "event_id": event_id, "sku_id": product, "quantity": 1})
+
+        def wait_until_booked(event_id):
+            while (told := shop.hear()[0][1])["id"] != f"Refund:{order}:{event_id}":
+                self.assertEqual(told["id"], f"Refund:{order}:first:ORDER_NOT_FOUND")
+            self.assertEqual(told["event"], "StockReturned")
+
+        refund("first")
+        self.wait_for_metrics(gateway, waiting_events=1)
+        self.broker.pause()
+        try:
+            wait_until(lambda: "ORDER_NOT_FOUND" in gateway.log_path.read_text(), "the return does not fail", 60)
+            gateway.kill()
+        finally:
+            self.broker.resume()
+        self.ledger.DeductNow(ledger_pb2.DeductNowRequest(order_id=order, lines=[{"sku": str(product), "quantity": 5}]))
+        refund("second")
+        self.start_gateway(*options)
+        wait_until_booked("second")
+        self.assertEqual(self.stock_of(product), (6, 0))
+        refund("first")  # unlike the broker, the shop can repeat the event
+        wait_until_booked("first")
+        self.assertEqual(self.stock_of(product), (7, 0))
+
     def test_stopped_while_the_broker_hangs(self):
         """It ends in order, and what it could not finish is done after its next start."""
         product = self.new_stock(10)

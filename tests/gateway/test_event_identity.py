@@ -59,7 +59,7 @@ class Identity(harness.TestCase):
             order.event(name, [(order.products[0], 1)], event_id="second")
         self.lose_the_last_message(shop)
         for order, _, _, taken in orders:
-            self.assertEqual((shop.results(order.id, 6)[3], order.taken()), ("ORDER_NOT_FOUND", [taken]))
+            self.assertEqual((shop.results(order.id, 6).count("ORDER_NOT_FOUND"), order.taken()), (2, [taken]))
 
         # The shop can still send the failed event itself again.
         order = orders[0][0]
@@ -86,6 +86,20 @@ class Identity(harness.TestCase):
         shop.broker.withheld[queue] = 0
         shop.gateway.start()
         shop.results(order.id, 6)
+        self.assertEqual(order.taken(), [(4, 0)])
+
+    def test_a_failed_event_stays_failed_if_its_acknowledgement_is_lost(self):
+        shop = Shop(self, "--events-wait", "1s", events=EVENTS)
+        order = Order(shop, 5)
+        part = [(order.products[0], 1)]
+        self.assertEqual(order.event("Refund", part, event_id="first"), "ORDER_NOT_FOUND")
+        wait_until_acknowledged(shop)
+        shop.gateway.kill()
+        shop.broker.offsets["holdfast-events", (TOPIC, 0)] -= 1
+        order.publish("OrderCreated", order.all)
+        order.publish("Refund", part, event_id="second")
+        shop.gateway.start()
+        self.assertEqual(shop.results(order.id, 4)[1:], ["StockDeducted", "ORDER_NOT_FOUND", "StockReturned"])
         self.assertEqual(order.taken(), [(4, 0)])
 
     def test_an_event_that_succeeded_after_its_wait_succeeds_when_it_is_read_again(self):

@@ -277,13 +277,13 @@ class OrderEvents(harness.TestCase):
 class DeniedLookups(AccessCase):
     size = 1
 
-    def open(self, **scope):
+    def open(self, wait="10m", **scope):
         self.order = new_order()
         self.grant = ledger_pb2.Grant(role=ledger_pb2.Grant.SELL, **scope)
         self.set_user("gateway", self.grant)
         token = harness.WORK.new("token") / "token"
         token.write_text(self.add_token("gateway"))
-        self.shop = Shop(self, "--events-wait", "10m", "--token-file", token)
+        self.shop = Shop(self, "--events-wait", wait, "--token-file", token)
         self.sku = str(self.shop.new_product(50))
         return self.shop
 
@@ -305,6 +305,11 @@ class DeniedLookups(AccessCase):
         shop.wait_for_metric("waiting_events", 1)
         shop.publish("inventory_lock", order_id=self.order, **lines[1])
         self.assertEqual(shop.results(self.order, 3), ["StockReserved", "StockReserved", "StockDeducted"])
+
+    def test_a_release_without_an_order_fails_within_a_scope(self):
+        shop = self.open(wait="1s", warehouse=1)
+        shop.publish("inventory_release", order_id=self.order, sku=self.sku, quantity=3)
+        self.assertEqual(shop.results(self.order, 1), ["ORDER_NOT_FOUND"])
 
     def test_a_release_finds_an_order_that_is_partly_out_of_scope(self):
         shop = self.open(warehouse=1)

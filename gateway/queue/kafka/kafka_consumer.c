@@ -2,6 +2,7 @@
 #include "kafka_consumer.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -169,8 +170,8 @@ static struct broker_message *wrap_message(struct kafka *kafka, rd_kafka_message
     kafka_message->offset = message->offset;
     kafka_message->message.free = free_message;
     kafka_message->message.number = ++kafka->received_count;
-    kafka_message->message.is_reread =
-        kafka->progress != NULL && message->offset < progress_of(kafka, message)->reread_until;
+    buffer_printf(&kafka_message->message.position, "%s/%" PRId32 "/%" PRId64, topic,
+                  message->partition, message->offset);
     kafka_message->message.key = memory_strdup(topic);
     kafka_message->message.type = header_text(kafka_message->headers, types);
     kafka_message->message.id = header_text(kafka_message->headers, ids);
@@ -228,7 +229,7 @@ static rd_kafka_resp_err_t end_search(struct kafka *kafka, const rd_kafka_messag
                                       int64_t place)
 {
     struct kafka_progress *progress = progress_of(kafka, message);
-    rd_kafka_resp_err_t status = kafka_commit_rewind(kafka->consumer, progress, message, place);
+    rd_kafka_resp_err_t status = kafka_commit_rewind(kafka->consumer, message, place);
     if (status == 0) {
         progress->is_searching = false;
         progress->next = place;
@@ -249,11 +250,11 @@ static rd_kafka_resp_err_t begin_search(struct kafka *kafka, const rd_kafka_mess
     rd_kafka_resp_err_t status =
         rd_kafka_query_watermark_offsets(kafka->consumer, rd_kafka_topic_name(message->rkt),
                                          message->partition, &start, &end, BROKER_TIMEOUT_MS);
-    progress->reread_until = MIN(end, committed);
-    *place = progress->reread_until;
+    progress->search_until = MIN(end, committed);
+    *place = progress->search_until;
     status = status != 0 ? status
                          : kafka_find_time(kafka->consumer, message, progress->search_ms, place);
-    progress->is_searching = status == 0 && *place < progress->reread_until;
+    progress->is_searching = status == 0 && *place < progress->search_until;
     return status;
 }
 
@@ -269,9 +270,7 @@ static bool rewind_partition(struct kafka *kafka, const rd_kafka_message_t *mess
     /* `next` keeps its value until the new offset is committed, because a failure repeats this. */
     kafka_progress_move(progress, expected, progress->next);
     progress->is_searching = false;
-    rd_kafka_resp_err_t status =
-        kafka_fetch_committed(kafka->consumer, message, &committed, &progress->reread_until);
-    progress->reread_until = MIN(progress->reread_until, place);
+    rd_kafka_resp_err_t status = kafka_fetch_committed(kafka->consumer, message, &committed);
     /* Kafka deletes the group's offsets with a topic, and all events of a recreated one are new. */
     if (status == 0 && committed >= 0) {
         if (!kafka_is_start_of_new_events(progress, message)) {
@@ -340,7 +339,6 @@ static bool check_gap(struct kafka *kafka, const rd_kafka_message_t *message, bo
     struct kafka_progress *progress = progress_of(kafka, message);
     if (gap.is_first) { /* another gateway may have had the partition meanwhile */
         progress->is_searching = false;
-        progress->reread_until = gap.reread_until;
     }
     if (progress->is_searching) {
         *is_discarded = !kafka_ends_search(progress, message, kafka_wall_clock_ms());
@@ -443,11 +441,6 @@ static bool commit_acknowledged(struct kafka *kafka, struct error *error)
         }
         /* A committed offset is the offset of the next message to read. */
         found->offset = pending_offset->offset + 1;
-    }
-    for (int i = 0; kafka->progress != NULL && i < commit_offsets->cnt; i++) {
-        rd_kafka_topic_partition_t *entry = &commit_offsets->elems[i];
-        const int topic = topic_index(kafka, entry->topic);
-        kafka_note_reread(kafka_progress_of(kafka->progress, topic, entry->partition), entry);
     }
     rd_kafka_resp_err_t status = kafka_commit(kafka->consumer, commit_offsets);
     rd_kafka_topic_partition_list_destroy(commit_offsets);

@@ -2,17 +2,15 @@
 #include "kafka_losses.h"
 
 #include "base/limits.h"
-#include "kafka_rewind.h"
 
 rd_kafka_resp_err_t kafka_fetch_committed(rd_kafka_t *consumer, const rd_kafka_message_t *message,
-                                          int64_t *offset, int64_t *reread_until)
+                                          int64_t *offset)
 {
     rd_kafka_topic_partition_list_t *query = rd_kafka_topic_partition_list_new(1);
     rd_kafka_topic_partition_list_add(query, rd_kafka_topic_name(message->rkt), message->partition);
     rd_kafka_resp_err_t status = rd_kafka_committed(consumer, query, BROKER_TIMEOUT_MS);
     status = status != 0 ? status : query->elems[0].err;
     *offset = query->elems[0].offset;
-    *reread_until = kafka_committed_reread(&query->elems[0]);
     rd_kafka_topic_partition_list_destroy(query);
     return status;
 }
@@ -29,7 +27,7 @@ rd_kafka_resp_err_t kafka_measure_gap(rd_kafka_t *consumer,
         return status;
     }
     if (next->offset < 0) {
-        status = kafka_fetch_committed(consumer, message, &next->offset, &gap->reread_until);
+        status = kafka_fetch_committed(consumer, message, &next->offset);
         gap->is_first = true;
     }
     if (status == 0 && next->offset >= 0) {

@@ -12,15 +12,14 @@
 #include <stdbool.h>
 
 struct kafka_gap {
-    int64_t offsets;      /* that were skipped; negative if the consumer has moved back */
-    int64_t deleted;      /* how many of them lie before the start of the log */
-    bool is_first;        /* the committed offset was fetched, as after an assignment */
-    int64_t reread_until; /* with is_first: see struct kafka_progress */
+    int64_t offsets; /* that were skipped; negative if the consumer has moved back */
+    int64_t deleted; /* how many of them lie before the start of the log */
+    bool is_first;   /* the committed offset was fetched, as after an assignment */
 };
 
 /* Fetches the group's offset for the message's partition. It is negative if there is none. */
 rd_kafka_resp_err_t kafka_fetch_committed(rd_kafka_t *consumer, const rd_kafka_message_t *message,
-                                          int64_t *offset, int64_t *reread_until);
+                                          int64_t *offset);
 
 /* Measures the gap before a message or an end-of-partition event, and advances `expected`. That
  * list has the next offset of each assigned partition, or a negative number for the committed

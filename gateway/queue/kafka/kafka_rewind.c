@@ -1,15 +1,10 @@
 /* kafka_rewind.c - see kafka_rewind.h. */
 #include "kafka_rewind.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "base/limits.h"
 #include "kafka_topics.h"
-
-#define REREAD_NOTE "reread-until="
 
 struct kafka_progress *kafka_progress_of(struct buffer *all, int topic, int32_t partition)
 {
@@ -100,40 +95,17 @@ rd_kafka_resp_err_t kafka_find_time(rd_kafka_t *consumer, const rd_kafka_message
 bool kafka_ends_search(const struct kafka_progress *progress, const rd_kafka_message_t *message,
                        int64_t now_ms)
 {
-    if (message->err != 0 || message->offset >= progress->reread_until) {
+    if (message->err != 0 || message->offset >= progress->search_until) {
         return true;
     }
     const int64_t time_ms = rd_kafka_message_timestamp(message, NULL);
     return time_ms >= progress->search_ms && time_ms <= now_ms + BROKER_REREAD_MS;
 }
 
-void kafka_note_reread(const struct kafka_progress *progress, rd_kafka_topic_partition_t *entry)
-{
-    if (entry->offset < progress->reread_until) {
-        struct buffer note = {0};
-        buffer_printf(&note, REREAD_NOTE "%" PRId64, progress->reread_until);
-        entry->metadata = note.data; /* freed with the list */
-        entry->metadata_size = note.len;
-    }
-}
-
-int64_t kafka_committed_reread(const rd_kafka_topic_partition_t *entry)
-{
-    char note[48];
-    if (entry->metadata_size >= sizeof note ||
-        !bytes_begin_with(bytes_of(entry->metadata, entry->metadata_size),
-                          BYTES_LITERAL(REREAD_NOTE))) {
-        return 0;
-    }
-    snprintf(note, sizeof note, "%.*s", (int)entry->metadata_size, (const char *)entry->metadata);
-    return strtoll(note + strlen(REREAD_NOTE), NULL, 10);
-}
-
-rd_kafka_resp_err_t kafka_commit_rewind(rd_kafka_t *consumer, const struct kafka_progress *progress,
-                                        const rd_kafka_message_t *message, int64_t offset)
+rd_kafka_resp_err_t kafka_commit_rewind(rd_kafka_t *consumer, const rd_kafka_message_t *message,
+                                        int64_t offset)
 {
     rd_kafka_topic_partition_list_t *place = list_of(message, offset);
-    kafka_note_reread(progress, &place->elems[0]);
     rd_kafka_resp_err_t status = kafka_commit(consumer, place);
     rd_kafka_topic_partition_list_destroy(place);
     return status;

@@ -27,10 +27,9 @@ struct kafka_progress {
     int64_t newest_ms;    /* the highest timestamp of a received message */
     int64_t received_ms;  /* when the last message was received */
     int32_t leader_epoch; /* of that message; valid only if received_ms is known */
-    /* The offsets below this were acknowledged before the partition was shortened. */
-    int64_t reread_until;
-    bool is_searching; /* messages are skipped until one is from search_ms or later */
+    bool is_searching;    /* messages are skipped until one is from search_ms or later */
     int64_t search_ms;
+    int64_t search_until; /* no message from this offset on is skipped */
 };
 
 /* Returns a partition's entry in `all`, an array of struct kafka_progress. Adds it if necessary. */
@@ -65,15 +64,9 @@ rd_kafka_resp_err_t kafka_find_time(rd_kafka_t *consumer, const rd_kafka_message
 bool kafka_ends_search(const struct kafka_progress *progress, const rd_kafka_message_t *message,
                        int64_t now_ms);
 
-/* Stores reread_until in the metadata of an offset that is to be committed, while it applies, so
- * that a gateway that takes over knows it too. */
-void kafka_note_reread(const struct kafka_progress *progress, rd_kafka_topic_partition_t *entry);
-/* Returns the reread_until in the metadata of a committed offset, or 0. */
-int64_t kafka_committed_reread(const rd_kafka_topic_partition_t *entry);
-
 /* Commits the offset at which the message's partition is read again. Otherwise the next consumer
  * would skip new events once the partition has grown to the old offset. */
-rd_kafka_resp_err_t kafka_commit_rewind(rd_kafka_t *consumer, const struct kafka_progress *progress,
-                                        const rd_kafka_message_t *message, int64_t offset);
+rd_kafka_resp_err_t kafka_commit_rewind(rd_kafka_t *consumer, const rd_kafka_message_t *message,
+                                        int64_t offset);
 
 #endif

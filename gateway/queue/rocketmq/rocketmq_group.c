@@ -21,9 +21,6 @@
  * the dead member then stays in the group for those 120 seconds. */
 #define HEARTBEAT_S   40
 #define LOST_POSITION "lost" /* a deliberately invalid feed position; see begin_position_queue */
-/* A source's reread_until is stored as the group's offset of a queue that does not exist, and whose
- * number is higher by this much. A committed offset has no room for metadata. */
-#define REREAD_QUEUES 1000000
 
 static const struct bytes empty_body;
 
@@ -34,7 +31,6 @@ void rocketmq_free_message(struct broker_message *message)
     struct rocketmq_message *rocketmq_message = (struct rocketmq_message *)message;
     broker_message_free_fields(message);
     buffer_free(&rocketmq_message->properties);
-    buffer_free(&rocketmq_message->from);
     free(rocketmq_message);
 }
 
@@ -82,12 +78,11 @@ static bool enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_
     message->free = rocketmq_free_message;
     message->number = mq->pulled_count;
     message->body = stored->body;
-    message->is_reread = stored->offset < from->reread_until;
     message->key = memory_strdup(mq->topics[from->topic].key);
     message->type = copy_text(tag);
     message->id = copy_text(id.len > 0 ? id : rocketmq_property(stored->properties, "UNIQ_KEY"));
     buffer_append_bytes(&rocketmq_message->properties, stored->properties);
-    buffer_printf(&rocketmq_message->from, "%s/%s/%d/%lld", mq->servers[from->server].name,
+    buffer_printf(&message->position, "%s/%s/%d/%lld", mq->servers[from->server].name,
                   mq->topics[from->topic].name, from->queue, (long long)stored->offset);
     if (mq->first == NULL) {
         mq->first = message;
@@ -116,28 +111,6 @@ static bool report_deleted(struct rocketmq *mq, const struct source *source, int
     return rocketmq_set_offset(mq, source, source->next, error);
 }
 
-/* Stores the offset on the broker too, because another connection may continue the reading. */
-static bool set_reread_until(struct rocketmq *mq, struct source *source, int64_t offset,
-                             struct error *error)
-{
-    const bool has_changed = offset != source->reread_until;
-    struct source note = *source;
-    note.queue += REREAD_QUEUES;
-    source->reread_until = offset;
-    source->search_until = offset;
-    return !has_changed || rocketmq_set_offset(mq, &note, offset, error);
-}
-
-static bool fetch_reread_until(struct rocketmq *mq, struct source *source, struct error *error)
-{
-    int64_t offset = 0;
-    const bool ok = source->topic == mq->group_topic ||
-                    rocketmq_fetch_offset(mq, ROCKETMQ_GET_OFFSET, source->server, source->topic,
-                                          source->queue + REREAD_QUEUES, &offset, error);
-    source->reread_until = offset > 0 ? offset : 0;
-    return ok;
-}
-
 /* Handles a queue that ends before the group's offset. Either `cleanExpiredCQ` has reset it, and
  * all its messages are new, or the broker has lost its tail in a crash. A queue that begins at 0
  * can be either, so its recent messages are read again. */
@@ -155,17 +128,17 @@ static bool rewind_source(struct rocketmq *mq, struct source *source, struct err
         mq->on_shortened(mq->context, mq->topics[source->topic].name);
     }
     if (begin != 0 || end <= 0) {
-        return set_reread_until(mq, source, 0, error) &&
-               rocketmq_set_offset(mq, source, source->next, error);
+        return rocketmq_set_offset(mq, source, source->next, error);
     }
     /* Committing 0 would make the next consumer execute the old messages too. */
+    source->reread_until = end;
     source->next = 0;
-    return set_reread_until(mq, source, end, error);
+    return true;
 }
 
 static bool is_too_old_to_reread(const struct source *source, const struct rocketmq_stored *stored)
 {
-    return stored->offset < source->search_until &&
+    return stored->offset < source->reread_until &&
            (stored->stored_at_ms + BROKER_REREAD_MS) / 1000 < (uint64_t)time(NULL);
 }
 
@@ -290,8 +263,7 @@ static bool init_source_offset(struct rocketmq *mq, struct source *source, struc
     if (!rocketmq_fetch_offset(mq, ROCKETMQ_GET_OFFSET, source->server, source->topic,
                                source->queue, &committed, error) ||
         !rocketmq_fetch_offset(mq, ROCKETMQ_GET_BEGIN, source->server, source->topic, source->queue,
-                               &begin, error) ||
-        !fetch_reread_until(mq, source, error)) {
+                               &begin, error)) {
         return false;
     }
     source->next = committed > begin ? committed : begin;

@@ -31,7 +31,6 @@ struct source {
     int queue;
     int64_t next;         /* next offset to pull; -1 until it has been fetched */
     int64_t reread_until; /* messages below this offset may have been processed already */
-    int64_t search_until; /* the same, if this connection has found the queue shortened */
     int32_t pull;         /* request number of the outstanding pull, or 0 */
     bool has_backlog;     /* the broker had more messages than the last pull returned */
 };
@@ -75,7 +74,6 @@ struct marked_broker {
 struct rocketmq_message {
     struct broker_message message;
     struct buffer properties;
-    struct buffer from; /* "server/topic/queue/offset", for the dead-letter header */
 };
 
 struct rocketmq {

@@ -182,7 +182,7 @@ bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *me
     }
     rocketmq_property_add(&properties, DEAD_LETTER_REASON, bytes_of_string(why));
     rocketmq_property_add(&properties, DEAD_LETTER_KEY, bytes_of_string(message->key));
-    rocketmq_property_add(&properties, DEAD_LETTER_FROM, buffer_bytes(&rocketmq_message->from));
+    rocketmq_property_add(&properties, DEAD_LETTER_FROM, buffer_bytes(&message->position));
     if (body.len > DEAD_LETTER_BYTES) {
         body.len = DEAD_LETTER_BYTES;
     }

@@ -37,7 +37,6 @@ static struct fixture {
     int64_t count;
     int shortened;
     int searches;
-    bool is_reread; /* of the last event */
 } fixture;
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's name */
@@ -193,7 +192,6 @@ static uint64_t expect_event(int64_t offset)
     assert_int_equal(outcome, BROKER_DONE);
     assert_memory_equal(message->body.data, &offset, sizeof offset);
     const uint64_t number = message->number;
-    fixture.is_reread = message->is_reread;
     broker_message_free(message);
     return number;
 }
@@ -241,24 +239,6 @@ static void an_event_from_the_future_does_not_begin_the_hour(void **state)
     expect_event(2);
     assert_int_equal(committed_offset(), 2);
     expect_event(3);
-}
-
-static void the_next_gateway_knows_which_events_are_read_again(void **state)
-{
-    (void)state;
-    send_event(0);
-    send_event(0);
-    open_at(10);
-    acknowledge(expect_event(0));
-    assert_true(fixture.is_reread);
-    broker_close(fixture.broker);
-    buffer_clear(&fixture.progress);
-    send_event(0);
-    connect_gateway();
-    expect_event(1);
-    assert_true(fixture.is_reread);
-    expect_event(2);
-    assert_false(fixture.is_reread);
 }
 
 static void a_running_gateway_counts_from_its_last_event(void **state)
@@ -421,7 +401,6 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         WITH_BROKER(a_new_gateway_skips_nothing_from_the_last_hour_on),
         WITH_BROKER(an_event_from_the_future_does_not_begin_the_hour),
-        WITH_BROKER(the_next_gateway_knows_which_events_are_read_again),
         WITH_BROKER(a_running_gateway_counts_from_its_last_event),
         WITH_BROKER(unacknowledged_events_are_not_skipped),
         WITH_BROKER(unacknowledged_events_before_the_lost_ones_are_not_committed),
