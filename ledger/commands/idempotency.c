@@ -55,6 +55,7 @@
 #include "commands/batch_member.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
+#include "commands/orders/cancel.h"
 #include "commands/orders/order.h"
 #include "commands/orders/refusal.h"
 #include "commands/shared_ids.h"
@@ -256,6 +257,9 @@ static void replay_result(struct ledger *ledger, const struct request_record *re
     result->refused = record->refused;
     result->adjustment = record->adjustment;
     ledger_explain_adjustment(ledger, record, result);
+    if (command->kind == LEDGER_CANCEL && record->verdict == LEDGER_ORDER_CONFLICT) {
+        result->message = CANCEL_CONFLICT_MESSAGE;
+    }
     if (record->has_stock) {
         struct stock_slot slot = {.found = true, .record = record->stock};
         /* Copy the SKUs. They point into the record's bytes, which the next store read

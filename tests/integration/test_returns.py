@@ -78,6 +78,9 @@ class Version7(Case):
         self.run_cli("order reserve p A=4 --confirm")
         self.run_cli("order deduct p A=1")
         self.assertRegex(self.run_cli("order cancel p", status=1), "ORDER_CONFLICT.*has shipped.*order release")
+        for is_retry in (False, True):
+            result = self.call("Cancel", order_id="p", request_id="cancel-p")
+            self.assertEqual((result.replayed, "use Release" in result.message), (is_retry, True))
         self.run_cli("order cancel o")
         self.assertRegex(self.run_cli("order deduct o --force", status=1), "ORDER_RETURNED.*new order id")
 

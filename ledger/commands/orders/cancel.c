@@ -12,6 +12,7 @@
 #include "base/planted.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/orders/cancel.h"
 #include "commands/orders/order.h"
 #include "commands/orders/return_order.h"
 
@@ -35,9 +36,7 @@ static enum ledger_verdict check(struct order_context *cancel)
     }
     if (is_partly_shipped(&cancel->order->record) &&
         ledger_has(cancel->ledger, FEATURE_CANCEL_KEEPS_SHIPMENTS)) {
-        cancel->result->message =
-            "a part of the order has shipped, and Cancel would put it on "
-            "sale; for units that came back, use ReturnOrder; to cancel the rest, use Release";
+        cancel->result->message = CANCEL_CONFLICT_MESSAGE;
         return LEDGER_ORDER_CONFLICT;
     }
     ledger_check_returns(cancel);
