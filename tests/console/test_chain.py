@@ -159,8 +159,10 @@ class Chain(ShopCase):
     def test_the_feed_has_the_warehouses_of_the_open_tabs(self):
         user = self.open_chain(ADMIN)
         page = user.page
-        page.run("""window.channel = new BroadcastChannel('holdfast');
-            channel.onmessage = ({data}) => window.seen?.push(...data.rows); 0""")
+        page.run("""import('/console/session.js').then(({ownName}) => {
+            window.channel = new BroadcastChannel(ownName('holdfast'));
+            channel.onmessage = ({data}) => window.seen?.push(...data.rows);
+        })""")
 
         def watches(*expected):
             def is_watched():

@@ -997,9 +997,11 @@ class Pages(Case):
                 f"{self.pot},Red teapot,Munich,1197,1200,0,3",
             ],
         )
-        for path in [self.user.export(kind) for kind in ("As shown", "For programs")]:
-            path.write_text(path.read_text().replace(",1200,", ",1300,"))
+        for kind in ("As shown", "For programs"):
             command("SetStock", sku=self.pot, warehouse=MUNICH, onHand=1200)
+            self.user.visit(f"#/stocks?sku={self.pot}&warehouse={MUNICH}", "1,197")
+            path = self.user.export(kind)
+            path.write_text(path.read_text().replace(",1200,", ",1300,"))
             self.user.visit("#/import", "Choose a file")
             self.user.choose_file("Choose a file", path)
             self.preview("On hand in Munich 1,200 1,300")
