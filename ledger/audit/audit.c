@@ -122,6 +122,9 @@ static bool read_page(struct audit_run *run, struct cursor *cursor, struct error
     bool ok = run->store.ops->scan(run->store.store, cursor->kind, buffer_bytes(&cursor->next_key),
                                    cursor->end_key, page_visit, &cursor->page, error);
     cursor->rest = reader_of(buffer_bytes(&cursor->page.records));
+    if (ok && run->options->pace != NULL) {
+        run->options->pace(run->options->context, cursor->page.records.len);
+    }
     return ok;
 }
 
@@ -147,8 +150,10 @@ static bool check_and_advance(struct audit_run *run, struct cursor *cursor, audi
     if (run->options->records_checked != NULL) {
         atomic_fetch_add_explicit(run->options->records_checked, 1, memory_order_relaxed);
     }
-    return check(run, cursor->key, cursor->value, error) && !run->has_lookup_failed &&
-           advance(run, cursor, error);
+    /* The check of the metadata reads the stored digest. */
+    bool is_checked = !run->options->is_digest_only || cursor->kind == LEDGER_KIND_META;
+    return (!is_checked || check(run, cursor->key, cursor->value, error)) &&
+           !run->has_lookup_failed && advance(run, cursor, error);
 }
 
 bool audit_range(struct audit_run *run, const struct ledger_key *from, const struct ledger_key *to,
@@ -411,7 +416,8 @@ static void check_sums(struct audit_run *run)
  * that is compared with them, and stock levels before the records that refer to them. */
 static bool check_records(struct audit_run *run, struct error *error)
 {
-    return check_kind(run, LEDGER_KIND_META, audit_meta, error) && count_stock_levels(run, error) &&
+    return check_kind(run, LEDGER_KIND_META, audit_meta, error) &&
+           (run->options->is_digest_only || count_stock_levels(run, error)) &&
            check_kind(run, LEDGER_KIND_CHANGES, audit_changes, error) &&
            check_stocks_and_history(run, error) &&
            check_kind(run, LEDGER_KIND_ORDER, audit_order, error) &&
@@ -463,10 +469,11 @@ static bool run_once(struct ledger_store store, const struct ledger_audit_option
                             .purged_until_ms = -1};
     *audit = (struct ledger_audit){0};
     bool ok = check_records(&run, error);
-    if (ok) {
+    bool has_sums = ok && !options->is_digest_only;
+    if (has_sums) {
         check_sums(&run);
     }
-    *has_suspects = ok && audit_select_suspects(&run, suspects);
+    *has_suspects = has_sums && audit_select_suspects(&run, suspects);
     free(run.balances);
     free(run.level_set.slots);
     free(run.levels);

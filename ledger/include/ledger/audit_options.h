@@ -11,6 +11,12 @@ struct ledger_audit_options {
     size_t level_set_bytes;
     const atomic_bool *stop;           /* cancels the audit when set; may be NULL */
     _Atomic uint64_t *records_checked; /* incremented as the audit proceeds; may be NULL */
+    /* Only recomputes the digest, in a single sequential read with little memory. Of the result,
+     * only the two digests are meaningful. */
+    bool is_digest_only;
+    /* Called after each page of records, with its size. May block, and may be NULL. */
+    void (*pace)(void *context, size_t bytes);
+    void *context;
 };
 
 bool ledger_audit_run_with(struct ledger_store store, const struct ledger_audit_options *options,
