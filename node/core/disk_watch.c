@@ -16,6 +16,8 @@
 #define MIB (UINT64_C(1) << 20)
 /* Half of the default reserve. */
 #define CRITICAL_BYTES (256 * MIB)
+/* A replaced state that is kept as evidence is deleted this far above the reserve. */
+#define EVIDENCE_MARGIN_BYTES DISK_RESERVE_BYTES
 
 struct disk_watch {
     struct pool_work work; /* must be the first member */
@@ -32,7 +34,8 @@ struct disk_watch {
     uint64_t transfer_term;
     uint64_t transfer_ms;
 
-    /* Result of the running measurement. */
+    /* Argument and result of the running measurement. */
+    uint64_t wanted_bytes;
     bool ok;
     uint64_t measured_bytes;
     struct error error;
@@ -103,10 +106,8 @@ static void measure_done(struct pool_work *work)
 static void measure(struct pool_work *work)
 {
     struct disk_watch *watch = (struct disk_watch *)work;
-    const struct core *core = watch->core;
-    const struct file_system *files = core->config.files;
-    watch->ok =
-        files->free_bytes(files->context, core->config.data, &watch->measured_bytes, &watch->error);
+    watch->ok = data_directory_make_space(watch->core->directory, watch->wanted_bytes,
+                                          &watch->measured_bytes, &watch->error);
 }
 
 /* ---- leadership transfer ---- */
@@ -218,6 +219,7 @@ void disk_watch_upkeep(struct disk_watch *watch)
             return;
         }
         watch->work = (struct pool_work){measure, measure_done};
+        watch->wanted_bytes = reserve_of(watch) + EVIDENCE_MARGIN_BYTES;
         watch->ok = false;
         watch->error.text[0] = '\0';
         watch->measured_ms = now;

@@ -50,6 +50,10 @@ struct data_directory {
     uint64_t cluster_id;
     uint64_t incarnation;
 
+    /* Held while DIR/replaced-state is changed, which must not delay manifest updates. */
+    pthread_mutex_t replaced_mutex;
+    bool has_replaced_state;
+
     pthread_mutex_t *mutex;   /* guards the members below, and serializes manifest updates */
     struct manifest manifest; /* the last stored record */
     char *state_path;
@@ -294,6 +298,8 @@ struct data_directory *data_directory_open(const struct data_directory_options *
     directory->mutex = memory_alloc(sizeof *directory->mutex);
     int result = pthread_mutex_init(directory->mutex, NULL);
     assert(result == 0);
+    result = pthread_mutex_init(&directory->replaced_mutex, NULL);
+    assert(result == 0);
     bool opened =
         take_lock(directory, error) &&
         files->list(files->context, directory->path, directory_contents_add, &contents, error) &&
@@ -303,6 +309,7 @@ struct data_directory *data_directory_open(const struct data_directory_options *
         files->sync_directory(files->context, directory->path, error);
     directory->has_state =
         opened && directory_contents_has(&contents, directory->manifest.state_generation);
+    directory->has_replaced_state = contents.replaced_state;
     directory_contents_free(&contents);
     if (!opened) {
         data_directory_close(directory);
@@ -323,6 +330,8 @@ void data_directory_close(struct data_directory *directory)
         directory->files.close(directory->lock);
     }
     int result = pthread_mutex_destroy(directory->mutex);
+    assert(result == 0);
+    result = pthread_mutex_destroy(&directory->replaced_mutex);
     assert(result == 0);
     free(directory->mutex);
     buffer_free(&directory->slot);
@@ -643,4 +652,47 @@ bool data_directory_remove_old(struct data_directory *directory, struct error *e
         files->sync_directory(files->context, directory->path, error);
     directory_contents_free(&contents);
     return removed;
+}
+
+/* Removes DIR/replaced-state, unless an operator already has. Requires replaced_mutex. */
+static bool remove_replaced_state(struct data_directory *directory, struct error *error)
+{
+    const struct file_system *files = &directory->files;
+    struct directory_contents contents = {0};
+    bool removed =
+        files->list(files->context, directory->path, directory_contents_add, &contents, error) &&
+        (!contents.replaced_state ||
+         remove_and_free(directory, directory_join(directory->path, REPLACED_STATE_NAME), error));
+    directory_contents_free(&contents);
+    directory->has_replaced_state = !removed;
+    return removed;
+}
+
+bool data_directory_keep_old(struct data_directory *directory, struct error *error)
+{
+    const struct file_system *files = &directory->files;
+    char *from = directory_state_path(directory->path, data_directory_generation(directory) - 1);
+    char *to = directory_join(directory->path, REPLACED_STATE_NAME);
+    pthread_mutex_lock(&directory->replaced_mutex);
+    bool kept =
+        remove_replaced_state(directory, error) && files->rename(files->context, from, to, error);
+    directory->has_replaced_state = true;
+    pthread_mutex_unlock(&directory->replaced_mutex);
+    free(from);
+    free(to);
+    return kept;
+}
+
+bool data_directory_make_space(struct data_directory *directory, uint64_t wanted_bytes,
+                               uint64_t *free_bytes, struct error *error)
+{
+    const struct file_system *files = &directory->files;
+    pthread_mutex_lock(&directory->replaced_mutex);
+    bool ok = files->free_bytes(files->context, directory->path, free_bytes, error);
+    if (ok && *free_bytes < wanted_bytes && directory->has_replaced_state) {
+        ok = remove_replaced_state(directory, error) &&
+             files->free_bytes(files->context, directory->path, free_bytes, error);
+    }
+    pthread_mutex_unlock(&directory->replaced_mutex);
+    return ok;
 }

@@ -83,6 +83,8 @@ bool directory_contents_add(void *context, const char *name)
     struct directory_contents *contents = context;
     uint64_t number;
     const char *rest;
+    /* Without a manifest, this name is foreign too. */
+    contents->replaced_state |= strcmp(name, REPLACED_STATE_NAME) == 0;
     if (strcmp(name, "manifest") == 0) {
         contents->manifest = true;
     } else if (strcmp(name, "log") == 0) {

@@ -17,10 +17,12 @@
 /* File name of the enrollment plan, which records the identity that a joining node has agreed to
  * take. The plan is written before the manifest exists (empty_directory.h). */
 #define ENROLLMENT_PLAN_NAME "enrollment"
+#define REPLACED_STATE_NAME  "replaced-state"
 
 struct directory_contents {
     bool manifest;
     bool log;
+    bool replaced_state;
     /* The numbers of the state directories that were found. Each holds one generation of the state
      * database. */
     uint64_t *generations;

@@ -6,6 +6,7 @@
  *   DIR/log/<number>.log      segments of the Raft log
  *   DIR/state.<generation>/   the state database, and the next generation while it is received
  *   DIR/checkpoint.<index>/   a temporary checkpoint of the state
+ *   DIR/replaced-state/       an earlier state database that is kept as evidence
  *   DIR/lost-*.sst            a table that was removed from the state (state/lost_tables.h)
  *
  * The manifest names the current state generation. To install a snapshot, the node receives it as
@@ -152,6 +153,13 @@ bool data_directory_replace_state(struct data_directory *directory, const struct
                                   struct error *error);
 /* Removes all earlier generations. This can be slow, because a state's files are large. */
 bool data_directory_remove_old(struct data_directory *directory, struct error *error);
+/* Keeps the previous generation, which must be closed, as DIR/replaced-state, in place of any that
+ * was kept before. Call data_directory_remove_old afterwards. */
+bool data_directory_keep_old(struct data_directory *directory, struct error *error);
+/* Measures the free disk space. If it is less than `wanted_bytes`, first deletes
+ * DIR/replaced-state, which can be slow. */
+bool data_directory_make_space(struct data_directory *directory, uint64_t wanted_bytes,
+                               uint64_t *free_bytes, struct error *error);
 
 /* ---- checkpoints for other nodes ---- */
 
