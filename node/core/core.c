@@ -185,6 +185,7 @@ bool core_upkeep(struct core *core, struct error *error)
         disk_watch_upkeep(core->disk_watch);
         digests_upkeep(core->digests);
         audit_upkeep(core);
+        digest_audit_upkeep(core);
         core_clocks_upkeep(core);
     }
     core_note_removal(core);

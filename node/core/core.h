@@ -34,6 +34,7 @@
 #include "core/membership/contacts.h"
 #include "core/membership/registrations.h"
 #include "core/repair/damage.h"
+#include "core/repair/digest_audit.h"
 #include "core/repair/log_tail.h"
 #include "core/repair/repair.h"
 #include "core/snapshot/backups.h"
@@ -208,6 +209,7 @@ struct core {
     struct digests *digests;
     uint64_t state_generation; /* manifest generation of the state that `digests` tracks */
     struct damages damages;
+    struct digest_audits digest_audits;
     struct repair repair;
     struct log_tail_watch log_tail;
     struct ledger_clock clock;

@@ -98,7 +98,9 @@ static void applier_applied(void *context, const struct entry *entry)
     if (entry->type == ENTRY_COMMAND && core_leads(core) && entry->term == core->term) {
         core_clocks_applied(core); /* this leader wrote the entry in its current term */
     }
-    if (digests_wants(core->digests, entry->index)) {
+    /* A state with a mismatch is left out of the comparison. It must not outvote a sound state,
+     * and it needs a repair rather than a stop. */
+    if (digests_wants(core->digests, entry->index) && !damage_is_mismatch(core)) {
         digests_applied(core->digests, entry->index, core->applier.facts.digest);
     }
     audit_applied(core, entry->index);

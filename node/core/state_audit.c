@@ -34,7 +34,9 @@ static void audit_run_done(struct pool_work *work)
     core->is_auditing = false;
     /* An audit never stops the node. Damage is recorded, and any other error only fails the
      * audit. */
-    if (!audit->ok && audit->error.kind == ERROR_DAMAGED) {
+    if (audit->ok) {
+        digest_audit_conclude(core, &audit->result);
+    } else if (audit->error.kind == ERROR_DAMAGED) {
         damage_or_fail(core, DAMAGE_BY_SCAN, &audit->error);
     }
     audit->ended(audit);
@@ -131,6 +133,7 @@ void audits_stop(struct core *core)
 
 void audit_abandon(struct core *core)
 {
+    digest_audit_cancel(core);
     if (core->waiting_audit != NULL) {
         error_set(&core->waiting_audit->error, "this node is stopping");
         end_waiting(core->waiting_audit, AUDIT_ABORTED);

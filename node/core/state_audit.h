@@ -62,7 +62,7 @@ void audit_applied(struct core *core, uint64_t index);
 void audit_upkeep(struct core *core);
 /* Returns true if an idle leader should write an empty entry to reach the waiting audit's index. */
 bool audit_wants_entry(const struct core *core, uint64_t last_index);
-/* Fails the waiting audit, if there is one. */
+/* Fails the waiting audit, if there is one, and cancels a background audit (digest_audit.h). */
 void audit_abandon(struct core *core);
 
 #endif

@@ -39,8 +39,9 @@ struct verify_service {
     struct requests *requests;
     /* The verification that is running or has an undelivered result, or NULL. */
     struct verify *latest;
-    int64_t audited_ms;  /* Unix time at which the last audit ended; 0 if none has */
-    uint64_t violations; /* number of violations in the last audit */
+    int64_t audited_ms;          /* Unix time at which the last audit ended; 0 if none has */
+    uint64_t violations;         /* number of violations in the last audit */
+    uint64_t audited_generation; /* the state that had them */
 };
 void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message);
 /* Describes the running verification. Returns false if there is none. */

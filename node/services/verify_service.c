@@ -142,17 +142,23 @@ static void finish_call(struct verify *verify)
  * verification, and the state must not have been replaced since the scan began.
  *
  * Normally the report is cleared when a healthy member supplies a new state. But there may be no
- * such member. Without this function, the node would then refuse backups and snapshots forever. */
+ * such member. Without this function, the node would then refuse backups and snapshots forever.
+ * For the same reason, a report about the files gives way to the mismatch that it was hiding. */
 static void clear_refuted_damage(const struct verify *verify)
 {
     struct core *core = verify->service->requests->core;
     const struct ledger_audit *result = &verify->audit.result;
-    bool is_sound = verify->audit.ok && result->violation_count == 0 &&
-                    hash128_equal(result->stored_digest, result->recomputed_digest) &&
-                    verify->damage_count == 0 && verify->scan_error.text[0] == '\0';
-    if (is_sound && verify->was_state_damaged && core_is_working(core) &&
-        verify->scan.plan.state_generation == core->state_generation) {
+    bool has_sound_files =
+        verify->audit.ok && verify->damage_count == 0 && verify->scan_error.text[0] == '\0';
+    if (!has_sound_files || !verify->was_state_damaged || !core_is_working(core) ||
+        core_is_halted(core) || verify->scan.plan.state_generation != core->state_generation) {
+        return;
+    }
+    if (result->violation_count == 0) {
         damage_clear(core, DAMAGE_STATE);
+    } else if (!digest_audit_matches(result) && damage_is_in_state_files(core)) {
+        damage_forget(core, DAMAGE_STATE);
+        damage_report_mismatch(core);
     }
 }
 
@@ -211,6 +217,7 @@ static void audit_ended(struct audit *audit)
     if (audit->ok) {
         verify->service->audited_ms = build_wall_ms();
         verify->service->violations = audit->result.violation_count;
+        verify->service->audited_generation = audit->core->state_generation;
     }
     verify->is_auditing = false;
     end_if_done(verify);

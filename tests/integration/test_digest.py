@@ -179,7 +179,12 @@ class Digest(harness.TestCase):
         self.assertGreater(nodes[victim.id]["violation_count"], 0)
         for what in ("violation: ", "its stored digest is ", "differs: at log index "):
             self.assertIn(f"node {victim.id} ({victim.client_address}): {what}", words)
-        # Once that stock is changed, it shows in the digest.
+        wait_until(lambda: victim.log_events("repaired"), "the finding starts no repair", 60)
+        self.cluster.wait_ready()
+        self.verify(0)
+
+    def test_a_wrong_record_that_is_changed_before_an_audit_stops_its_node(self):
+        victim = self.spoil_a_follower()
         self.write_until_it_stops(victim)
         self.write()
 

@@ -26,6 +26,17 @@ const struct damage *damage_find(const struct core *core, enum damage_kind kind)
     return core->damages.is_present[kind] ? &core->damages.records[kind] : NULL;
 }
 
+bool damage_is_mismatch(const struct core *core)
+{
+    const struct damage *damage = damage_find(core, DAMAGE_STATE);
+    return damage != NULL && damage->source == DAMAGE_BY_AUDIT;
+}
+
+bool damage_is_in_state_files(const struct core *core)
+{
+    return damage_find(core, DAMAGE_STATE) != NULL && !damage_is_mismatch(core);
+}
+
 const char *damage_repair_status(const struct core *core)
 {
     /* The repair of lost log entries takes precedence. Such a loss can prevent an election, and
@@ -44,7 +55,7 @@ static void save(struct core *core)
         const struct damage *damage = damage_find(core, kind);
         if (damage != NULL) {
             write_u8(&note, (uint8_t)damage->kind);
-            write_u8(&note, (uint8_t)damage->source);
+            write_u8(&note, damage->source == DAMAGE_BY_USE ? DAMAGE_BY_USE : DAMAGE_BY_SCAN);
             write_u64(&note, damage->number);
             write_i64(&note, damage->found_ms);
             write_bytes16(&note, bytes_of_string(damage->file));
@@ -89,6 +100,9 @@ bool damage_load(struct core *core, struct error *error)
         damage.found_ms = read_i64(&in);
         read_text(&in, damage.file, sizeof damage.file);
         read_text(&in, damage.message, sizeof damage.message);
+        if (strcmp(damage.message, DAMAGE_MISMATCH_MESSAGE) == 0) {
+            damage.source = DAMAGE_BY_AUDIT;
+        }
         if (!in.failed && kind < DAMAGE_KINDS && is_current(core, kind, damage.number)) {
             damage.kind = kind;
             core->damages.records[kind] = damage;
@@ -106,14 +120,14 @@ bool damage_load(struct core *core, struct error *error)
  *   also removes earlier ones.
  * - For a lost log tail, `number` is the term. The later term wins, because a later loss includes
  *   the earlier ones.
- * - For other kinds, DAMAGE_BY_USE wins over DAMAGE_BY_SCAN. */
+ * - For other kinds, DAMAGE_BY_USE wins over DAMAGE_BY_SCAN, and both win over DAMAGE_BY_AUDIT. */
 static bool supersedes(const struct damage *known, enum damage_source source, uint64_t number)
 {
     bool is_of_log = known->kind == DAMAGE_LOG_SEGMENT || known->kind == DAMAGE_LOG_TAIL;
     if (is_of_log) {
         return number > known->number;
     }
-    return source == DAMAGE_BY_USE && known->source == DAMAGE_BY_SCAN;
+    return source != known->source && (source == DAMAGE_BY_USE || known->source == DAMAGE_BY_AUDIT);
 }
 
 void damage_report(struct core *core, enum damage_kind kind, enum damage_source source,
@@ -133,6 +147,7 @@ void damage_report(struct core *core, enum damage_kind kind, enum damage_source 
     snprintf(damage->message, sizeof damage->message, "%s", message);
     if (known == NULL) {
         damages->found[kind]++;
+        damages->mismatches += source == DAMAGE_BY_AUDIT;
     }
     damages->is_present[kind] = true;
     save(core);
@@ -140,6 +155,13 @@ void damage_report(struct core *core, enum damage_kind kind, enum damage_source 
     if (kind == DAMAGE_STATE && PLANTED(SCAN_HALTS)) {
         core_halt(core);
     }
+}
+
+void damage_report_mismatch(struct core *core)
+{
+    damage_report(core, DAMAGE_STATE, DAMAGE_BY_AUDIT, core->state_generation,
+                  data_directory_state_path(core->directory), DAMAGE_MISMATCH_MESSAGE);
+    digests_clear(core->digests); /* see applier_applied */
 }
 
 void damage_clear(struct core *core, enum damage_kind kind)

@@ -20,6 +20,8 @@ struct core;
 
 #define DAMAGE_FILE_BYTES    512
 #define DAMAGE_MESSAGE_BYTES 1024
+/* The message of DAMAGE_BY_AUDIT. It is stored, so do not change it. */
+#define DAMAGE_MISMATCH_MESSAGE "the records of the state do not match its digest"
 
 /* Both enums are stored: do not renumber them. */
 enum damage_kind {
@@ -34,6 +36,9 @@ enum damage_source {
     /* A read or write that the node needed has failed. For DAMAGE_LOG_TAIL: the node has voted
      * without the lost entries. */
     DAMAGE_BY_USE,
+    /* A mismatch (digest_audit.h): the state's files are intact, but its records are wrong. Stored
+     * as DAMAGE_BY_SCAN with DAMAGE_MISMATCH_MESSAGE. */
+    DAMAGE_BY_AUDIT,
 };
 
 struct damage {
@@ -53,6 +58,7 @@ struct damages {
     bool is_present[DAMAGE_KINDS];
     uint64_t found[DAMAGE_KINDS]; /* counted since the process started */
     uint64_t repaired[DAMAGE_KINDS];
+    uint64_t mismatches; /* the part of found[DAMAGE_STATE] with the source DAMAGE_BY_AUDIT */
     struct error status; /* see damage_repair_status */
 };
 
@@ -60,6 +66,8 @@ struct damages {
  * generation that has been replaced is ignored. */
 void damage_report(struct core *core, enum damage_kind kind, enum damage_source source,
                    uint64_t number, const char *file, const char *message);
+/* Records that the records of the current state do not match its digest. */
+void damage_report_mismatch(struct core *core);
 /* Handles a failed operation on the current state. ERROR_DAMAGED is recorded as damage, and any
  * other error is fatal (core_fail). If `source` is DAMAGE_BY_USE, damage also halts the core: it
  * stops applying entries until the state is replaced. If this node is the cluster's only member,
@@ -77,6 +85,9 @@ void damage_forget(struct core *core, enum damage_kind kind);
 
 /* Returns the damage record of this kind, or NULL if there is none. */
 const struct damage *damage_find(const struct core *core, enum damage_kind kind);
+/* Damage to the state is either a mismatch or in its files. The latter hides the former. */
+bool damage_is_mismatch(const struct core *core);
+bool damage_is_in_state_files(const struct core *core);
 /* Returns "state", "log", "manifest" or "log-tail". */
 const char *damage_kind_name(enum damage_kind kind);
 /* Returns a message with the repair's progress or advice for the operator, or "" if there is

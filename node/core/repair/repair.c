@@ -32,8 +32,19 @@
 
 bool repair_may_offer_state(const struct core *core)
 {
-    return damage_find(core, DAMAGE_STATE) == NULL ||
+    return !damage_is_in_state_files(core) ||
            (PLANTED(DAMAGED_STATE_OFFERED) && !core_is_halted(core));
+}
+
+bool repair_awaits_copy(const struct core *core)
+{
+    return damage_is_in_state_files(core) ||
+           (damage_is_mismatch(core) && !core->repair.has_no_source);
+}
+
+bool repair_accepts_mismatch(const struct core *core)
+{
+    return core->repair.is_last_resort && core_is_halted(core);
 }
 
 /* Returns the lowest applied index that a copy may have. Entries up to the snapshot may have been
@@ -56,37 +67,13 @@ static void set_status(struct core *core, const struct error *status)
 
 /* ---- answers ---- */
 
-enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id)
-{
-    for (size_t i = 0; i < LIMIT_NODES; i++) {
-        if (core->repair.peers[i].id == peer_id) {
-            return core->repair.peers[i].answer;
-        }
-    }
-    return REPAIR_NO_ANSWER;
-}
-
-/* Stores a member's answer in the slot that matches its position in the current member list. A
- * membership change can move that position, so any other slot with the same id is cleared. */
-static void note_answer(struct core *core, uint64_t peer_id, enum repair_answer answer)
-{
-    struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(core->replica, members, LIMIT_NODES);
-    for (size_t i = 0; i < LIMIT_NODES; i++) {
-        struct repair_peer *peer = &core->repair.peers[i];
-        if (i < count && members[i].id == peer_id) {
-            *peer = (struct repair_peer){peer_id, answer};
-        } else if (peer->id == peer_id) {
-            *peer = (struct repair_peer){0};
-        }
-    }
-}
-
 static const char *describe_answer(enum repair_answer answer)
 {
     switch (answer) {
     case REPAIR_DAMAGED:
         return "is also damaged";
+    case REPAIR_MISMATCH:
+        return "has wrong records";
     case REPAIR_BEHIND:
         return "is behind";
     case REPAIR_INVALID:
@@ -112,7 +99,14 @@ static void report_no_source(struct core *core)
                           members[i].id, describe_answer(repair_answer_of(core, members[i].id)));
         }
     }
-    if (reasons.len == 0) {
+    if (damage_is_mismatch(core) && reasons.len > 0) {
+        error_set(&status,
+                  "the records cannot be repaired yet: no member has a sound copy (%.*s). This "
+                  "node keeps serving. Start the other members and the repair continues; if none "
+                  "is sound, run `holdfast cluster verify` to see what is wrong",
+                  bytes_shown_len(buffer_bytes(&reasons), MAX_REASONS_BYTES),
+                  (const char *)reasons.data);
+    } else if (reasons.len == 0) {
         error_set(&status, "the state cannot be repaired, because this node is the only member. "
                            "Nothing has been discarded. Restore a backup (holdfastd --restore)");
     } else {
@@ -161,11 +155,15 @@ static bool handle_offer(struct core *core, uint64_t peer_id, const struct repai
 void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
 {
     struct repair *repair = &core->repair;
+    if (reply->is_probe) {
+        repair_note_answer(core, peer_id, reply->answer, true);
+        return;
+    }
     if (!repair->is_asking || peer_id != repair->asked_id || !fetching_is_idle(core->fetching) ||
         damage_find(core, DAMAGE_STATE) == NULL) {
         return;
     }
-    note_answer(core, peer_id, reply->answer);
+    repair_note_answer(core, peer_id, reply->answer, false);
     repair->unanswered = 0;
     repair->next_ask_ms = core_now_ms(core) + POLL_MS;
     bool is_useful = reply->answer == REPAIR_PREPARING;
@@ -177,6 +175,7 @@ void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repai
         repair->is_asking = false;
         repair->next_ask_ms = 0;
     }
+    repair->has_no_source = repair->has_no_source && !is_useful;
 }
 
 void repair_note_full_disk(struct core *core, uint64_t free_bytes, uint64_t missing_bytes)
@@ -205,7 +204,7 @@ static void resume_if_space_freed(struct core *core)
 
 /* ---- requests ---- */
 
-/* Returns the lowest member id above `after`, not counting this node, or 0 if there is none. */
+/* Returns the lowest id above `after` of a member that is worth asking, or 0 if there is none. */
 static uint64_t next_member(const struct core *core, uint64_t after)
 {
     struct replica_member members[LIMIT_NODES];
@@ -213,7 +212,9 @@ static uint64_t next_member(const struct core *core, uint64_t after)
     uint64_t next = 0;
     for (size_t i = 0; i < count; i++) {
         uint64_t id = members[i].id;
-        if (id != core->config.id && id > after && (next == 0 || id < next)) {
+        bool is_skipped =
+            id == core->config.id || (repair_distrusts(core, id) && !repair_accepts_mismatch(core));
+        if (!is_skipped && id > after && (next == 0 || id < next)) {
             next = id;
         }
     }
@@ -226,7 +227,7 @@ static void request_next_copy(struct core *core)
 {
     struct repair *repair = &core->repair;
     if (repair->is_asking && repair->unanswered == MAX_UNANSWERED) {
-        note_answer(core, repair->asked_id, REPAIR_NO_ANSWER);
+        repair_note_answer(core, repair->asked_id, REPAIR_NO_ANSWER, false);
         repair->is_asking = false;
     }
     if (!repair->is_asking) {
@@ -242,6 +243,8 @@ static void request_next_copy(struct core *core)
     }
     /* No member is left, so the round is over. asked_id is now 0, which starts the next round. */
     if (!repair->round_had_offer) {
+        repair->has_no_source = true;
+        repair->is_last_resort = core_is_halted(core);
         report_no_source(core);
     }
     repair->round_had_offer = false;
@@ -257,6 +260,7 @@ static void begin_repair(struct core *core)
     repair->next_ask_ms = 0;
     memset(repair->peers, 0, sizeof repair->peers);
     repair->needed_bytes = 0;
+    repair->next_probe_ms = 0;
     error_set(&core->damages.status, "looking for a member with an undamaged state");
 }
 
@@ -264,6 +268,8 @@ static void end_repair(struct core *core)
 {
     core->repair.is_active = false;
     core->repair.is_asking = false;
+    core->repair.has_no_source = false;
+    core->repair.is_last_resort = false;
     core->damages.status.text[0] = '\0';
     core->env.warn(core->env.context, "repaired", "the state has been repaired");
 }
@@ -303,6 +309,7 @@ void repair_upkeep(struct core *core)
         }
     }
     if (is_damaged) {
+        repair_probe_peers(core);
         repair_leader_upkeep(core);
     }
     repair_log_upkeep(core);

@@ -2,6 +2,7 @@
  * repair.h - repairs the damage that damage.h has recorded (docs/internals/repair.md).
  *
  *   repair.c           asks each member for a copy of the state, which fetching.h installs
+ *   repair_peers.c     tracks which members are sound
  *   repair_protocol.c  encodes those requests, and answers them on a healthy member
  *   repair_leader.c    transfers leadership away from a damaged node
  *   repair_log.c       trims damaged log segments
@@ -15,8 +16,8 @@
 
 struct core;
 
-/* A member's answer to a request for a copy. Values from 1 up are sent to peers, so do not renumber
- * them. */
+/* A member's answer to a request for a copy. Values from 1 to 5 are sent to peers, so do not
+ * renumber them. */
 enum repair_answer {
     REPAIR_NO_ANSWER = 0,
     REPAIR_OFFER = 1,
@@ -24,11 +25,14 @@ enum repair_answer {
     REPAIR_DAMAGED = 3,
     REPAIR_BEHIND = 4,  /* the member has not applied the required index */
     REPAIR_INVALID = 5, /* the member's answer cannot be decoded */
+    REPAIR_MISMATCH,    /* its records do not match their digest; sent as REPAIR_DAMAGED */
 };
 
 struct repair_peer {
     uint64_t id; /* 0 if the slot is free */
     enum repair_answer answer;
+    bool reports_no_damage;
+    uint64_t distrusted_until_ms;
 };
 
 /* Part of struct core; zero-initialized. */
@@ -44,6 +48,9 @@ struct repair {
     struct repair_peer peers[LIMIT_NODES]; /* the latest answers */
     uint64_t staged_ms;                    /* when the copy became ready to install, or 0 */
     uint64_t needed_bytes; /* free disk space that a paused repair waits for, or 0 */
+    bool has_no_source;    /* the last round had no offer, and no member has prepared one since */
+    bool is_last_resort;   /* a round had no offer while this node was halted */
+    uint64_t next_probe_ms;
 
     /* Leadership transfer. */
     uint64_t refused_snapshot_ms; /* when a follower was last refused a snapshot, or 0 */
@@ -63,8 +70,21 @@ void repair_upkeep(struct core *core);
  * protocol. Returns false if it does not. */
 bool repair_receive(struct core *core, uint64_t peer_id, const struct peer_message *message);
 
-/* Returns false if the state is known to be damaged. */
+/* Returns false if the state's files are known to be damaged. A mismatch does not count: it may be
+ * a fault of the digest that all members share, which must not stop the cluster. */
 bool repair_may_offer_state(const struct core *core);
+/* Returns true if this leader has a mismatch, and a sound voter can take over. */
+bool repair_has_sound_successor(const struct core *core);
+/* Returns true if the state is damaged, unless that is a mismatch for which no member has a copy.
+ * Such a node carries on like a healthy one. */
+bool repair_awaits_copy(const struct core *core);
+/* Returns true if even a copy with a mismatch is welcome, because this node is halted and has found
+ * no sound one. */
+bool repair_accepts_mismatch(const struct core *core);
+/* Returns the member's latest answer during this repair. */
+enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id);
+/* Records that the member's copy has a mismatch, and asks the member to audit its own state. */
+void repair_note_wrong_copy(struct core *core, uint64_t peer_id);
 /* Records that a follower needs a snapshot, which this leader cannot send because its state is
  * damaged. */
 void repair_note_refused_snapshot(struct core *core);

@@ -6,6 +6,7 @@
 
 struct repair_reply {
     enum repair_answer answer;
+    bool is_probe;
     struct replica_copy copy; /* `copy` and `checkpoint` are set only for REPAIR_OFFER */
     struct hash128 checkpoint;
 };
@@ -13,12 +14,24 @@ struct repair_reply {
 /* ---- repair.c ---- */
 
 void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply);
-/* Returns the member's latest answer during this repair. */
-enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id);
+
+/* ---- repair_peers.c ---- */
+
+void repair_note_answer(struct core *core, uint64_t peer_id, enum repair_answer answer,
+                        bool is_probe);
+bool repair_distrusts(const struct core *core, uint64_t peer_id);
+/* Returns true if the member has answered that it knows of no damage, and is not distrusted. */
+bool repair_seems_sound(const struct core *core, uint64_t peer_id);
+/* Regularly probes the distrusted members, and the possible successors of a leader with a
+ * mismatch. */
+void repair_probe_peers(struct core *core);
 
 /* ---- repair_protocol.c ---- */
 
 void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t min_index);
+/* Asks whether a member is damaged, without making it prepare a copy. */
+void repair_probe(struct core *core, uint64_t peer_id);
+void repair_request_audit(struct core *core, uint64_t peer_id);
 /* Asks the leader, which may be this node, to append an empty entry. */
 void repair_request_entry(struct core *core);
 

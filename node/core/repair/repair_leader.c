@@ -1,15 +1,16 @@
 /*
  * repair_leader.c - transfers leadership away from a leader whose state is damaged.
  *
- * The leader transfers leadership in three cases:
+ * The leader transfers leadership in four cases:
  * - It is halted and cannot apply entries.
+ * - Its records do not match their digest, so its verdicts may be wrong, and a voter is sound.
  * - It is about to install a "staged copy", which is an intact state fetched from another node. If
  *   it stayed the leader, clients would wait while the copy catches up with the log.
  * - A follower needs a snapshot, which a damaged leader must not send, and no copy is being
  *   fetched.
  *
- * Otherwise it remains the leader. Damage that a background scan has found, but that has not halted
- * the node, therefore does not reduce availability.
+ * Otherwise it remains the leader. Damaged files that have not halted the node therefore do not
+ * reduce availability, and neither does a mismatch that all members share.
  */
 #include "base/planted.h"
 #include "repair_internal.h"
@@ -19,8 +20,8 @@
 /* After this leader has refused to send a snapshot, it tries for this long to transfer leadership.
  * If the follower still needs the snapshot, Raft requests it again within this time. */
 #define SNAPSHOT_REQUEST_LIFETIME 8
-/* Minimum gap between leadership transfers made for a follower that needs a snapshot. Each transfer
- * delays commands. */
+/* Minimum gap between leadership transfers made for a mismatch, or for a follower that needs a
+ * snapshot. Each transfer delays commands. */
 #define MIN_TRANSFER_GAP 10
 
 _Static_assert(SNAPSHOT_REQUEST_LIFETIME > REPLICA_OFFER_ELECTION_TIMEOUTS,
@@ -46,6 +47,14 @@ static bool was_tried(const struct repair *repair, uint64_t id)
     return false;
 }
 
+/* Returns true if the voter would be a better leader than one with a mismatch. A voter with a low
+ * disk or a closed client port would only hand leadership back. */
+static bool is_improvement(const struct core *core, uint64_t id)
+{
+    return repair_seems_sound(core, id) && contacts_disk(&core->contacts, id) != PEER_DISK_LOW &&
+           fitness_reachability(core, id) != UNREACHABLE;
+}
+
 /* Returns true if the voter may become the successor. It must not report that it is unfit.
  * Unless the leader is halted, the voter also must not be known to be damaged, and must not need a
  * snapshot: the next entry that it needs must still be in the leader's log. */
@@ -57,11 +66,12 @@ static bool is_candidate(const struct core *core, uint64_t id)
     return fitness_may_lead(core, id, &ignored) &&
            (core_is_halted(core) ||
             (repair_answer_of(core, id) != REPAIR_DAMAGED &&
+             (!damage_is_mismatch(core) || is_improvement(core, id)) &&
              replica_match_index(core->replica, id) + 1 >= status.first_index));
 }
 
-/* Returns the reachable, untried candidate with the most progress, or 0 if there is none. */
-static uint64_t untried_successor(const struct core *core)
+/* Returns the reachable candidate with the most progress, or 0 if there is none. */
+static uint64_t best_successor(const struct core *core, bool must_be_untried)
 {
     struct replica_member members[LIMIT_NODES];
     const struct contacts_view view = core_contacts_view(core, members);
@@ -70,7 +80,7 @@ static uint64_t untried_successor(const struct core *core)
         uint64_t id = members[i].id;
         if (id != core->config.id && members[i].role == REPLICA_VOTER &&
             contacts_is_reachable(&core->contacts, &view, id) && is_candidate(core, id) &&
-            !was_tried(&core->repair, id) &&
+            !(must_be_untried && was_tried(&core->repair, id)) &&
             (best == 0 || fitness_progress(core, id) > fitness_progress(core, best))) {
             best = id;
         }
@@ -84,11 +94,16 @@ static uint64_t choose_successor(struct core *core)
 {
     struct repair *repair = &core->repair;
     if (repair->tried_term != core->term || repair->tried_count == LIMIT_NODES ||
-        untried_successor(core) == 0) {
+        best_successor(core, true) == 0) {
         repair->tried_term = core->term;
         repair->tried_count = 0;
     }
-    return untried_successor(core);
+    return best_successor(core, true);
+}
+
+bool repair_has_sound_successor(const struct core *core)
+{
+    return core_leads(core) && damage_is_mismatch(core) && best_successor(core, false) != 0;
 }
 
 bool repair_postpones_switch(struct core *core)
@@ -118,8 +133,9 @@ void repair_leader_upkeep(struct core *core)
     struct repair *repair = &core->repair;
     struct replica_status status;
     replica_status_get(core->replica, &status);
-    if (!core_leads(core) || status.transferring_to != 0 || PLANTED(HALTED_LEADS_ON) ||
-        !(core_is_halted(core) || repair->staged_ms != 0 || blocks_a_follower(core))) {
+    bool is_due = core_is_halted(core) || repair->staged_ms != 0 || blocks_a_follower(core) ||
+                  (damage_is_mismatch(core) && core_now_ms(core) >= repair->next_transfer_ms);
+    if (!core_leads(core) || status.transferring_to != 0 || PLANTED(HALTED_LEADS_ON) || !is_due) {
         return;
     }
     uint64_t to = choose_successor(core);

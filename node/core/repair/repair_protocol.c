@@ -5,23 +5,34 @@
  * on an unknown message or field. Instead, a repair request is a CheckpointAsk for a reserved
  * checkpoint name.
  *
- * A name is a 128-bit value with a low and a high half. Two names are reserved:
+ * A name is a 128-bit value with a low and a high half. Three names are reserved:
  * - {low 1, high 0} requests a copy of the state, with `offset` as its minimum applied index. The
  *   reply is a CheckpointPart that holds the answer (u8), followed by the index, the term, the
- *   sender's term and both halves of the checkpoint's name (u64 each).
+ *   sender's term and both halves of the checkpoint's name (u64 each). A last u8,
+ *   which earlier releases omit, is 1 if the sender has a mismatch (digest_audit.h). Such a sender
+ *   offers a copy only if `file` is ANY_COPY. A "probe" is a request for an index that no member
+ *   has, so its answer only reveals whether the member is damaged.
  * - {low 2, high 0} asks the leader to append an empty log entry. There is no reply.
+ * - {low 3, high 0} asks a member to audit its state. There is no reply, except that earlier
+ *   releases answer that the checkpoint is gone.
  */
 #include "base/codec.h"
 #include "repair_internal.h"
 
 static const struct hash128 copy_request_name = {.low = 1};
 static const struct hash128 entry_request_name = {.low = 2};
+static const struct hash128 audit_request_name = {.low = 3};
 
-static void send_request(struct core *core, uint64_t peer_id, struct hash128 name, uint64_t offset)
+enum { SOUND_COPY = 0, ANY_COPY = 1 };
+#define PROBE_INDEX ((uint64_t)INT64_MAX)
+
+static void send_request(struct core *core, uint64_t peer_id, struct hash128 name, uint32_t file,
+                         uint64_t offset)
 {
     const struct peer_message ask = {
         .type = PEER_CHECKPOINT_ASK,
         .checkpoint_ask = {.checkpoint = name,
+                           .file = file,
                            .offset = offset,
                            .max_bytes = LIMIT_CHECKPOINT_PART_BYTES},
     };
@@ -30,7 +41,18 @@ static void send_request(struct core *core, uint64_t peer_id, struct hash128 nam
 
 void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t min_index)
 {
-    send_request(core, peer_id, copy_request_name, min_index);
+    send_request(core, peer_id, copy_request_name,
+                 repair_accepts_mismatch(core) ? ANY_COPY : SOUND_COPY, min_index);
+}
+
+void repair_probe(struct core *core, uint64_t peer_id)
+{
+    send_request(core, peer_id, copy_request_name, SOUND_COPY, PROBE_INDEX);
+}
+
+void repair_request_audit(struct core *core, uint64_t peer_id)
+{
+    send_request(core, peer_id, audit_request_name, 0, 0);
 }
 
 /* Proposes a "tick", an empty log entry, if this node is the leader and has caught up. */
@@ -46,16 +68,16 @@ void repair_request_entry(struct core *core)
     if (core_leads(core)) {
         append_entry(core);
     } else if (core->leader_id != 0) {
-        send_request(core, core->leader_id, entry_request_name, 0);
+        send_request(core, core->leader_id, entry_request_name, 0, 0);
     }
 }
 
 /* ---- answering a request for a copy ---- */
 
-static struct repair_reply make_reply(struct core *core, uint64_t min_index)
+static struct repair_reply make_reply(struct core *core, uint64_t min_index, bool accepts_mismatch)
 {
     struct repair_reply reply = {0};
-    if (!repair_may_offer_state(core)) {
+    if (!repair_may_offer_state(core) || (damage_is_mismatch(core) && !accepts_mismatch)) {
         reply.answer = REPAIR_DAMAGED;
     } else if (core_applied_index(core) < min_index || core_applied_index(core) == 0) {
         reply.answer = REPAIR_BEHIND;
@@ -71,9 +93,9 @@ static struct repair_reply make_reply(struct core *core, uint64_t min_index)
     return reply;
 }
 
-static void answer(struct core *core, uint64_t peer_id, uint64_t min_index)
+static void answer(struct core *core, uint64_t peer_id, uint64_t min_index, bool accepts_mismatch)
 {
-    const struct repair_reply reply = make_reply(core, min_index);
+    const struct repair_reply reply = make_reply(core, min_index, accepts_mismatch);
     struct buffer data = {0};
     write_u8(&data, (uint8_t)reply.answer);
     write_u64(&data, reply.copy.index);
@@ -81,6 +103,7 @@ static void answer(struct core *core, uint64_t peer_id, uint64_t min_index)
     write_u64(&data, reply.copy.sender_term);
     write_u64(&data, reply.checkpoint.low);
     write_u64(&data, reply.checkpoint.high);
+    write_u8(&data, damage_is_mismatch(core));
     struct peer_message part = {
         .type = PEER_CHECKPOINT_PART,
         .checkpoint_part = {.checkpoint = copy_request_name, .offset = min_index, .size = data.len},
@@ -100,7 +123,7 @@ static struct repair_reply decode_reply(const struct entry *data)
     if (data == NULL) {
         return invalid;
     }
-    struct repair_reply reply;
+    struct repair_reply reply = {0};
     struct reader in = reader_of(data->data);
     uint8_t code = read_u8(&in);
     reply.copy.index = read_u64(&in);
@@ -111,7 +134,8 @@ static struct repair_reply decode_reply(const struct entry *data)
     if (in.failed || code < REPAIR_OFFER || code > REPAIR_INVALID) {
         return invalid;
     }
-    reply.answer = code;
+    bool has_mismatch = reader_left(&in) > 0 && read_u8(&in) == 1;
+    reply.answer = code == REPAIR_DAMAGED && has_mismatch ? REPAIR_MISMATCH : code;
     return reply;
 }
 
@@ -126,13 +150,19 @@ bool repair_receive(struct core *core, uint64_t peer_id, const struct peer_messa
         }
         return true;
     }
+    if (hash128_equal(name, audit_request_name)) {
+        core->digest_audits.is_requested |= is_request;
+        return true;
+    }
     if (!hash128_equal(name, copy_request_name)) {
         return false;
     }
     if (is_request) {
-        answer(core, peer_id, message->checkpoint_ask.offset);
+        answer(core, peer_id, message->checkpoint_ask.offset,
+               message->checkpoint_ask.file == ANY_COPY);
     } else {
-        const struct repair_reply reply = decode_reply(message->checkpoint_part.data);
+        struct repair_reply reply = decode_reply(message->checkpoint_part.data);
+        reply.is_probe = message->checkpoint_part.offset == PROBE_INDEX;
         repair_handle_reply(core, peer_id, &reply);
     }
     return true;

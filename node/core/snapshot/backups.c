@@ -243,10 +243,9 @@ static bool may_begin(const struct backups *backups, struct error *why)
             " s: try again later or use another node",
             core->config.checkpoint_kept_ms / 1000);
     }
-    const struct damage *damage = damage_find(core, DAMAGE_STATE);
-    if (damage != NULL) {
+    if (repair_awaits_copy(core)) {
         return error_set(why, "the state of this node is damaged; use another node: %s",
-                         damage->message);
+                         damage_find(core, DAMAGE_STATE)->message);
     }
     if (!core_has_usable_state(core)) {
         return error_set(why, "the state of this node is being repaired: use another node");

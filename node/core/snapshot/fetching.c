@@ -16,6 +16,7 @@
 #include <stdlib.h>
 
 #include "core/core.h"
+#include "ledger/audit_options.h"
 #include "snapshots.h"
 #include "storage/checkpoint.h"
 
@@ -134,7 +135,9 @@ static void clean(struct pool_work *work)
     bool installed = fetching->has_switched;
     close_state(&fetching->old_state);
     close_state(&fetching->state);
-    fetching->ok = installed ? data_directory_remove_old(core->directory, &fetching->error)
+    fetching->ok = installed ? (!fetching->keeps_old_state ||
+                                data_directory_keep_old(core->directory, &fetching->error)) &&
+                                   data_directory_remove_old(core->directory, &fetching->error)
                              : files->remove_tree(files->context, fetching->path, &fetching->error);
     if (fetching->ok && fetching->old_checkpoint != NULL) {
         fetching->ok =
@@ -330,6 +333,21 @@ static bool verify_files(struct fetching *fetching)
     return false;
 }
 
+/* Audits the open copy, whose source may be as wrong as the state that it is to replace. */
+static bool audit_copy(struct fetching *fetching)
+{
+    const struct state_store_ops *ops = fetching->state.ops;
+    const struct ledger_audit_options options = {.is_digest_only = true,
+                                                 .stop = &fetching->core->audits_stopped};
+    struct ledger_audit result;
+    void *view = ops->view_open(fetching->state.state);
+    bool ok = ledger_audit_run_with(ops->view_records(view), &options, &result, &fetching->error);
+    ops->view_close(view);
+    fetching->has_mismatch = ok && !digest_audit_matches(&result);
+    fetching->is_damaged = !ok && fetching->error.kind == ERROR_DAMAGED;
+    return ok || atomic_load(options.stop); /* check_done discards the copy if the node stops */
+}
+
 static void check(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
@@ -337,10 +355,12 @@ static void check(struct pool_work *work)
     bool is_opened = false;
     fetching->is_incompatible = false;
     fetching->is_damaged = false;
+    fetching->has_mismatch = false;
     if (checkpoint_receiver_finish(fetching->receiver, &fetching->error) &&
         verify_files(fetching)) {
         is_opened = core->env.open_state(core->env.context, fetching->path, &fetching->state,
-                                         &fetching->is_incompatible, &fetching->error);
+                                         &fetching->is_incompatible, &fetching->error) &&
+                    (!fetching->offer.is_repair || audit_copy(fetching));
     }
     /* A damaged or incompatible snapshot is not a fatal error. check_done discards it. */
     fetching->ok = is_opened || fetching->is_incompatible || fetching->is_damaged;
@@ -384,24 +404,20 @@ static void discard_damaged(struct fetching *fetching)
     fetching_drop_staged(fetching);
 }
 
-static void check_done(struct pool_work *work)
+static void discard_mismatched(struct fetching *fetching)
 {
-    struct fetching *fetching = (struct fetching *)work;
     struct core *core = fetching->core;
-    if (!can_continue(fetching)) {
-        core_work_ended(core);
-        return;
-    }
-    if (fetching->is_damaged) {
-        discard_damaged(fetching);
-        core_work_ended(core);
-        return;
-    }
-    if (fetching->is_incompatible) {
-        discard_incompatible(fetching);
-        core_work_ended(core);
-        return;
-    }
+    struct error message;
+    error_set(&message, "discarded the copy from node %" PRIu64 ": " DAMAGE_MISMATCH_MESSAGE,
+              fetching->offer.peer_id);
+    core->env.warn(core->env.context, "repair", message.text);
+    repair_note_wrong_copy(core, fetching->offer.peer_id);
+    fetching_drop_staged(fetching);
+}
+
+static void stage(struct fetching *fetching)
+{
+    struct core *core = fetching->core;
     uint64_t applied = fetching->state.ops->applied_index(fetching->state.state);
     if (applied == fetching->offer.snapshot.index) {
         fetching->phase = FETCHING_STAGED;
@@ -415,6 +431,27 @@ static void check_done(struct pool_work *work)
         core->env.warn(core->env.context, "snapshot", warning.text);
         replica_snapshot_fetch_failed(core->replica);
         fetching_drop_staged(fetching);
+    }
+}
+
+static void check_done(struct pool_work *work)
+{
+    struct fetching *fetching = (struct fetching *)work;
+    struct core *core = fetching->core;
+    if (!can_continue(fetching)) {
+        core_work_ended(core);
+        return;
+    }
+    if (fetching->is_damaged) {
+        discard_damaged(fetching);
+    } else if (fetching->is_incompatible) {
+        discard_incompatible(fetching);
+    } else if (fetching->offer.is_repair && atomic_load(&core->audits_stopped)) {
+        fetching_drop_staged(fetching); /* its audit may be incomplete */
+    } else if (fetching->has_mismatch && !repair_accepts_mismatch(core)) {
+        discard_mismatched(fetching);
+    } else {
+        stage(fetching);
     }
     core_work_ended(core);
 }
@@ -468,10 +505,9 @@ static void write_part_done(struct pool_work *work)
 static bool measure_missing_space(struct fetching *fetching, struct error *error)
 {
     const struct core *core = fetching->core;
-    const struct file_system *files = core->config.files;
     uint64_t needed_bytes = fetching->list.bytes - checkpoint_receiver_bytes(fetching->receiver) +
                             core->config.state_open_bytes;
-    if (!files->free_bytes(files->context, core->config.data, &fetching->free_bytes, error)) {
+    if (!data_directory_make_space(core->directory, needed_bytes, &fetching->free_bytes, error)) {
         return false;
     }
     fetching->missing_bytes =

@@ -18,7 +18,9 @@
  *
  * All received data is verified: the file list against the offered name, each file against the
  * list, the database's own checksums with core_env.check_state, and the applied index against the
- * offer. Failures are handled as follows:
+ * offer. The records of a repair's copy are audited too (digest_audit.h). Those of a snapshot are
+ * audited only after its installation, because the cluster may be waiting for this node. Failures
+ * are handled as follows:
  * - A missing or invalid reply only aborts the fetch.
  * - A damaged state is discarded, and its sender is notified.
  * - A state that has correct checksums but cannot be opened was written by another release. It is

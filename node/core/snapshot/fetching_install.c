@@ -7,7 +7,7 @@
  * 2. Notify the replica (the Raft module), which calls fetching_install if it still needs the
  *    snapshot.
  * 3. In the thread pool, record the new state in the manifest and reset the log.
- * 4. Switch the core to the new state, and remove the old one.
+ * 4. Switch the core to the new state, and remove the old one, or keep it if it had a mismatch.
  *
  * A repair replaces a damaged state with a staged copy. It takes similar steps, but leaves the log
  * and the manifest's snapshot unchanged. Any local disk error is fatal.
@@ -84,12 +84,19 @@ static void finish_install(struct pool_work *work)
     if (!fetching->ok) {
         core_fail(core, &fetching->error);
     } else if (core_is_working(core)) {
+        fetching->keeps_old_state = damage_is_mismatch(core);
+        /* A snapshot has not been audited, but the repair may know that its sender is wrong. */
+        bool is_suspect = fetching->keeps_old_state &&
+                          repair_answer_of(core, fetching->offer.peer_id) == REPAIR_MISMATCH;
         if (!replace_state(core, &fetching->state, &fetching->old_state, &error)) {
             /* The applier still owns the old state and `fetching` the new one, so both are closed
              * later. */
             core_fail(core, &error);
             core_work_ended(core);
             return;
+        }
+        if (fetching->has_mismatch || is_suspect) {
+            damage_report_mismatch(core);
         }
         fetching->old_checkpoint = snapshots_replaced(core->snapshots);
         fetching->state = (struct state_store){0};
@@ -130,7 +137,7 @@ static bool quiesce_state(const struct core *core)
 {
     bool snapshots_are_idle = snapshots_suspend(core->snapshots);
     return snapshots_are_idle && !backups_is_taking(core->backups) && !core->is_auditing &&
-           !view_reads_are_running(core);
+           core->digest_audits.running == NULL && !view_reads_are_running(core);
 }
 
 static void try_repair(struct fetching *fetching)

@@ -69,6 +69,7 @@ struct fetching {
     bool ok;
     bool is_incompatible; /* the state cannot be opened, although the local disk works */
     bool is_damaged;      /* a file has a wrong checksum */
+    bool has_mismatch;    /* the records of a repair's copy do not match their digest */
     struct error error;
     struct entry *part;
     enum checkpoint_taken taken;
@@ -78,6 +79,7 @@ struct fetching {
     uint64_t total_bytes;
     bool has_switched;            /* the staged state has been installed */
     struct state_store old_state; /* replaced state; `ops` is NULL if none is open */
+    bool keeps_old_state;         /* it had a mismatch, so it is kept as evidence */
     char *old_checkpoint;
 };
 

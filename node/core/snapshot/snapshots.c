@@ -377,7 +377,7 @@ static bool is_due(const struct snapshots *snapshots)
     }
     /* Postpone snapshots during a repair. The repair fetches a copy of the state from a peer, and
      * that copy is unusable if it is older than this node's snapshot. */
-    if (damage_find(core, DAMAGE_STATE) != NULL && !is_log_too_large(core)) {
+    if (repair_awaits_copy(core) && !is_log_too_large(core)) {
         return false;
     }
     return snapshots->applied_bytes >= core->config.snapshot_log_bytes ||
@@ -553,7 +553,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
 
 bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint)
 {
-    if (!repair_may_offer_state(snapshots->core)) {
+    if (!repair_may_offer_state(snapshots->core) || repair_has_sound_successor(snapshots->core)) {
         repair_note_refused_snapshot(snapshots->core);
         return false;
     }

@@ -1,0 +1,396 @@
+/* core_mismatch_test.c - the audit and the repair of records that do not match their digest. */
+#include "core_snapshot_world.h"
+
+#include <stdlib.h>
+
+#include "spoil_stock.h"
+
+#define SNAPSHOT_ENTRIES 50
+
+static struct world *world;
+static char directory[32];
+
+static struct core *core_of(uint64_t id)
+{
+    return &world->nodes[id].core;
+}
+
+static void start_nodes(void)
+{
+    world->snapshot_log_entries = SNAPSHOT_ENTRIES;
+    world->trailing_entries = 8;
+    world->digest_interval = 10;
+    for (uint64_t id = 1; id <= 3; id++) {
+        assert_true(world_start(world, id));
+    }
+    world_write(world, 5);
+    world_go(world, 500);
+}
+
+static int in_memory(void **state)
+{
+    (void)state;
+    world = world_new(3);
+    start_nodes();
+    return 0;
+}
+
+/* A simulated disk cannot rename the directory of a replaced state. */
+static int on_disk(void **state)
+{
+    (void)state;
+    world = world_new(3);
+    strcpy(directory, "/tmp/holdfast-core-XXXXXX");
+    world->directory = mkdtemp(directory);
+    assert_non_null(world->directory);
+    start_nodes();
+    return 0;
+}
+
+static int end_world(void **state)
+{
+    (void)state;
+    struct error error;
+    for (uint64_t id = 1; id <= 3; id++) {
+        assert_false(world->nodes[id].is_stopped);
+        world_stop(world, id);
+    }
+    assert_true(world->directory == NULL || file_system_posix.remove_tree(NULL, directory, &error));
+    world_free(world);
+    return 0;
+}
+
+static uint64_t follower(uint64_t nth)
+{
+    return (world_leader(world) + nth - 1) % 3 + 1;
+}
+
+static struct ledger_store records_of(uint64_t id)
+{
+    const struct state_store *state = &core_of(id)->applier.state;
+    return state->ops->records(state->state);
+}
+
+static void commit_everywhere(void)
+{
+    world_write(world, 1);
+    world_go(world, 300);
+}
+
+/* Adds a record that the digest does not include, and that no command reads. */
+static void spoil(uint64_t id)
+{
+    struct error error;
+    struct ledger_store records = records_of(id);
+    assert_true(records.ops->put(records.store, LEDGER_KIND_ITEM, BYTES_LITERAL("stray"),
+                                 BYTES_LITERAL("x"), &error));
+    commit_everywhere();
+}
+
+static void no_pause(struct digest_audit *audit, size_t bytes)
+{
+    (void)audit;
+    (void)bytes;
+}
+
+static void ignore_end(struct digest_audit *audit)
+{
+    (void)audit;
+}
+
+static struct digest_audit background = {.pace = no_pause, .ended = ignore_end};
+
+static void start_audit(uint64_t id)
+{
+    WORLD_UNTIL(world, 5000, digest_audit_start(&background, core_of(id)));
+}
+
+/* Returns true if the records match. */
+static bool audit(uint64_t id)
+{
+    start_audit(id);
+    WORLD_UNTIL(world, 100, core_of(id)->digest_audits.running == NULL);
+    assert_true(background.ok);
+    return digest_audit_matches(&background.result);
+}
+
+static void spoil_all_and_audit(void)
+{
+    for (uint64_t id = 1; id <= 3; id++) {
+        spoil(id);
+    }
+    for (uint64_t id = 1; id <= 3; id++) {
+        assert_false(audit(id));
+    }
+}
+
+static bool has_generation(uint64_t id, uint64_t generation)
+{
+    return core_of(id)->state_generation == generation && fetching_is_idle(core_of(id)->fetching) &&
+           core_has_usable_state(core_of(id));
+}
+
+static size_t kept_states(uint64_t id)
+{
+    return world_count_names(world, id, "replaced-state");
+}
+
+/* The reserve follows the free space, which other programs change. */
+static size_t kept_states_near_reserve(uint64_t id)
+{
+    uint64_t free_bytes;
+    assert_true(disk_watch_free_bytes(core_of(id)->disk_watch, &free_bytes));
+    core_of(id)->config.disk_reserve_bytes = free_bytes - DISK_RESERVE_BYTES / 2;
+    return kept_states(id);
+}
+
+/* Lets the answers to repair requests pass, but no file. */
+static void withhold_files(struct peer_message *message)
+{
+    if (message->type == PEER_CHECKPOINT_PART && message->checkpoint_part.checkpoint.high != 0) {
+        message->checkpoint_part.offset++;
+    }
+}
+
+static void sound_records_are_left_alone(void **state)
+{
+    (void)state;
+    uint64_t leader = world_leader(world);
+    for (uint64_t id = 1; id <= 3; id++) {
+        assert_true(audit(id));
+        world_go(world, 500);
+        assert_int_equal(core_of(id)->digest_audits.completed, 1);
+        assert_int_equal(world->nodes[id].warning_count, 0);
+    }
+    assert_int_equal(world_leader(world), leader);
+}
+
+static void one_replaced_state_is_kept_until_the_disk_nears_its_reserve(void **state)
+{
+    (void)state;
+    uint64_t id = follower(1);
+    for (uint64_t generation = 2; generation <= 3; generation++) {
+        spoil(id);
+        assert_false(audit(id));
+        WORLD_UNTIL(world, 5000, has_generation(id, generation));
+        assert_null(damage_find(core_of(id), DAMAGE_STATE));
+        assert_true(audit(id));
+        assert_int_equal(kept_states(id), 1);
+        assert_int_equal(world_count_names(world, id, "state."), 1);
+    }
+    world_stop(world, id);
+    assert_true(world_start(world, id));
+    world_go(world, UINT64_C(2) * DISK_CHECK_MS);
+    assert_int_equal(kept_states(id), 1);
+    WORLD_UNTIL(world, 5000, kept_states_near_reserve(id) == 0);
+}
+
+static void a_leader_steps_down_before_it_has_a_copy(void **state)
+{
+    (void)state;
+    uint64_t id = world_leader(world);
+    world->sees = withhold_files;
+    spoil(id);
+    assert_false(audit(id));
+    WORLD_UNTIL(world, UINT64_C(4) * CORE_UPKEEP_MS, !core_leads(core_of(id)));
+    world_write(world, 5);
+    assert_true(damage_is_mismatch(core_of(id)));
+}
+
+static void a_leader_does_not_give_way_to_a_voter_with_a_mismatch(void **state)
+{
+    (void)state;
+    uint64_t id = world_leader(world);
+    uint64_t sound = follower(2);
+    uint64_t term = core_of(id)->term;
+    world->sees = withhold_files;
+    spoil(follower(1));
+    spoil(id);
+    assert_false(audit(follower(1)));
+    assert_false(audit(id));
+    WORLD_UNTIL(world, 1000, world_leader(world) == sound);
+    assert_int_equal(core_of(sound)->term, term + 1);
+}
+
+static void a_wrong_copy_is_discarded_for_a_sound_one(void **state)
+{
+    (void)state;
+    spoil(1);
+    spoil(2);
+    assert_false(audit(1));
+    WORLD_UNTIL(world, 10000, has_generation(1, 2));
+    assert_true(world_node_warned(&world->nodes[1], "discarded the copy from node 2"));
+    assert_true(audit(1));
+    assert_true(core_of(2)->digest_audits.is_requested);
+    assert_false(core_of(3)->digest_audits.is_requested);
+}
+
+static void a_source_that_never_audits_itself_sends_one_copy(void **state)
+{
+    (void)state;
+    uint64_t id = follower(1);
+    for (uint64_t each = 1; each <= 3; each++) {
+        spoil(each);
+    }
+    assert_false(audit(id));
+    WORLD_UNTIL(world, 10000, !repair_awaits_copy(core_of(id)));
+    size_t warnings = world->nodes[id].warning_count;
+    world_go(world, UINT64_C(20) * CHECKPOINT_ASK_MS);
+    assert_int_equal(world->nodes[id].warning_count, warnings);
+    assert_true(has_generation(id, 1));
+}
+
+static void without_a_sound_member_the_cluster_carries_on(void **state)
+{
+    (void)state;
+    spoil_all_and_audit();
+    world_go(world, 5000);
+    uint64_t behind = follower(1);
+    uint64_t term = core_of(behind)->term;
+    for (uint64_t id = 1; id <= 3; id++) {
+        assert_true(core_can_serve(core_of(id)));
+        assert_non_null(strstr(damage_repair_status(core_of(id)), "has wrong records"));
+    }
+    /* The leader trims its log, and the node that needs its snapshot gets it. */
+    world_stop(world, behind);
+    world_write(world, (size_t)6 * SNAPSHOT_ENTRIES);
+    assert_true(world_start(world, behind));
+    WORLD_UNTIL(world, 20000, has_generation(behind, 2) && world_has_caught_up(world, behind));
+    assert_true(damage_is_mismatch(core_of(behind)));
+    world_go(world, 30000);
+    world_write(world, 5);
+    assert_int_equal(core_of(behind)->term, term);
+}
+
+static void a_halted_node_takes_a_wrong_copy_if_there_is_no_other(void **state)
+{
+    (void)state;
+    spoil_all_and_audit();
+    world_go(world, 5000);
+    uint64_t id = follower(1);
+    struct error error;
+    error_refuse(&error, ERROR_DAMAGED, "Corruption");
+    damage_or_fail(core_of(id), DAMAGE_BY_USE, &error);
+    assert_true(core_is_halted(core_of(id)));
+    WORLD_UNTIL(world, 20000, has_generation(id, 2));
+    assert_true(damage_is_mismatch(core_of(id)));
+}
+
+static void damaged_files_are_not_replaced_with_wrong_records(void **state)
+{
+    (void)state;
+    spoil(2);
+    spoil(3);
+    damage_report(core_of(1), DAMAGE_STATE, DAMAGE_BY_SCAN, 1, "7.sst", "Corruption");
+    assert_false(audit(2));
+    world_go(world, 20000);
+    assert_true(has_generation(1, 1));
+}
+
+static void a_mismatch_survives_a_restart_until_an_audit_refutes_it(void **state)
+{
+    (void)state;
+    uint64_t id = follower(1);
+    world->drops_parts = true;
+    /* This is what is stored. */
+    damage_report(core_of(id), DAMAGE_STATE, DAMAGE_BY_SCAN, 1, "data/state.1",
+                  "the records of the state do not match its digest");
+    world_crash(world, id, SIM_LOSE_ALL);
+    assert_true(world_start(world, id));
+    assert_true(damage_is_mismatch(core_of(id)));
+    assert_true(audit(id));
+    assert_null(damage_find(core_of(id), DAMAGE_STATE));
+}
+
+static void two_wrong_states_do_not_outvote_the_sound_one(void **state)
+{
+    (void)state;
+    world->drops_parts = true;
+    assert_true(spoil_stock(records_of(1), 1, false));
+    assert_true(spoil_stock(records_of(2), 1, false));
+    commit_everywhere();
+    assert_false(audit(1));
+    assert_false(audit(2));
+    world_write(world, 100); /* changes the wrong record */
+    world_go(world, 1000);
+    assert_false(hash128_equal(core_of(1)->applier.facts.digest, core_of(3)->applier.facts.digest));
+    assert_false(world->nodes[3].is_stopped);
+}
+
+static void expect_cancellation(uint64_t id)
+{
+    WORLD_UNTIL(world, 5000, atomic_load(&background.is_cancelled));
+    world->nodes[id].pool_is_shut = false;
+    WORLD_UNTIL(world, 100, core_of(id)->digest_audits.running == NULL);
+    assert_false(background.ok);
+}
+
+static void ignore_verification(struct audit *verification)
+{
+    (void)verification;
+}
+
+static void a_verification_cancels_the_audit_and_finds_the_mismatch(void **state)
+{
+    (void)state;
+    static struct audit verification = {.ended = ignore_verification};
+    enum audit_refusal why;
+    struct error error;
+    uint64_t id = follower(1);
+    world->drops_parts = true;
+    spoil(id);
+    world->nodes[id].pool_is_shut = true;
+    start_audit(id);
+    assert_true(audit_start(&verification, core_of(id), &why, &error));
+    expect_cancellation(id);
+    WORLD_UNTIL(world, 100, damage_is_mismatch(core_of(id)));
+}
+
+static void a_repair_cancels_the_audit(void **state)
+{
+    (void)state;
+    uint64_t id = follower(1);
+    world->nodes[id].pool_is_shut = true;
+    start_audit(id);
+    damage_report_mismatch(core_of(id));
+    world->sees = withhold_files;
+    expect_cancellation(id);
+    assert_false(digest_audit_start(&background, core_of(id)));
+}
+
+static void a_snapshot_cancels_the_audit(void **state)
+{
+    (void)state;
+    uint64_t id = follower(1);
+    world->nodes[id].pool_is_shut = true;
+    start_audit(id);
+    world->is_cut[id] = true;
+    world_write(world, (size_t)6 * SNAPSHOT_ENTRIES);
+    assert_false(atomic_load(&background.is_cancelled));
+    world->is_cut[id] = false;
+    expect_cancellation(id);
+    WORLD_UNTIL(world, 20000, has_generation(id, 2));
+}
+
+#define TEST(name, setup) cmocka_unit_test_setup_teardown(name, setup, end_world)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(sound_records_are_left_alone, in_memory),
+        TEST(one_replaced_state_is_kept_until_the_disk_nears_its_reserve, on_disk),
+        TEST(a_leader_steps_down_before_it_has_a_copy, in_memory),
+        TEST(a_leader_does_not_give_way_to_a_voter_with_a_mismatch, in_memory),
+        TEST(a_wrong_copy_is_discarded_for_a_sound_one, on_disk),
+        TEST(a_source_that_never_audits_itself_sends_one_copy, in_memory),
+        TEST(without_a_sound_member_the_cluster_carries_on, on_disk),
+        TEST(a_halted_node_takes_a_wrong_copy_if_there_is_no_other, in_memory),
+        TEST(damaged_files_are_not_replaced_with_wrong_records, in_memory),
+        TEST(a_mismatch_survives_a_restart_until_an_audit_refutes_it, in_memory),
+        TEST(two_wrong_states_do_not_outvote_the_sound_one, in_memory),
+        TEST(a_verification_cancels_the_audit_and_finds_the_mismatch, in_memory),
+        TEST(a_repair_cancels_the_audit, in_memory),
+        TEST(a_snapshot_cancels_the_audit, in_memory),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
