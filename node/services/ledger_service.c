@@ -43,6 +43,15 @@ static void refuse_leaderless(const struct requests *requests, struct rpc_call *
     rpc_call_fail(call, RPC_UNAVAILABLE, "%s", reason);
 }
 
+/* A removed node serves no reads, not even stale ones, because it learns of no revoked token. */
+static bool refuse_if_removed(const struct requests *requests, struct rpc_call *call)
+{
+    if (requests->core->removed_index != 0) {
+        refuse_leaderless(requests, call);
+    }
+    return requests->core->removed_index != 0;
+}
+
 /* Forwards a call to the leader. Fails the call in three cases: no leader is known, another node
  * has already forwarded the call, or the caller's identity cannot be forwarded. */
 static void forward_to_leader(struct requests *requests, struct rpc_call *call,
@@ -235,6 +244,9 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
     const struct query *query = service_method_of(service->methods, call)->query;
     struct query_freshness freshness;
     struct error error;
+    if (refuse_if_removed(requests, call)) {
+        return;
+    }
     if (access_is_undecided(requests->access, call) && !core_leads(requests->core)) {
         forward_to_leader(requests, call, message, true);
         return;
@@ -327,6 +339,9 @@ void ledger_service_identify(void *context, struct rpc_call *call, struct bytes 
     struct requests *requests = ((struct ledger_service *)context)->requests;
     const struct caller *caller;
     struct error error;
+    if (refuse_if_removed(requests, call)) {
+        return;
+    }
     if (access_is_undecided(requests->access, call) && !core_leads(requests->core)) {
         forward_to_leader(requests, call, message, true);
         return;

@@ -242,6 +242,10 @@ void log_service_read(void *context, struct rpc_call *call, struct bytes message
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "retain_from_index requires a reader_id");
         return;
     }
+    if (core->removed_index != 0) { /* it learns of no revoked token */
+        peers_refuse_call(service->requests->peers, call, "");
+        return;
+    }
     if (request->retain_from_index != 0) {
         log_holds_set(core, request->reader_id, request->retain_from_index);
     }

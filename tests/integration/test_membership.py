@@ -79,7 +79,18 @@ class Growth(MembershipCase):
         for node in gone:
             self.says_removed(node)
             stale = ledger_pb2.GetStockRequest(sku="never-stocked", consistency="STALE")
-            self.assertEqual(node.stubs.ledger.GetStock(stale).verdict, ledger_pb2.SKU_NOT_FOUND)
+            bounded = ledger_pb2.GetStockRequest(sku="never-stocked", max_age={"seconds": 3600})
+            for method, request in (
+                (node.stubs.ledger.GetStock, stale),
+                (node.stubs.ledger.GetStock, bounded),
+                (node.stubs.ledger.Identify, ledger_pb2.IdentifyRequest()),
+                (node.stubs.cluster.ReadLog, cluster_pb2.ReadLogRequest()),
+                (node.stubs.cluster.BeginBackup, cluster_pb2.BeginBackupRequest()),
+            ):
+                with self.assertRaises(grpc.RpcError) as refused:
+                    method(request, timeout=seconds(30))
+                self.assertEqual(refused.exception.code(), grpc.StatusCode.UNAVAILABLE, refused.exception)
+                self.assertIn("removed from the cluster", refused.exception.details())
             self.assertTrue(node.running)
         term = cluster.leader().status().term
         for node in gone:
