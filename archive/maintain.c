@@ -1,17 +1,27 @@
 /* maintain.c - creates an archive and its timelines, and records the time of the last check. */
 #include "archive/maintain.h"
 
+#include <errno.h>
 #include <inttypes.h>
+#include <unistd.h>
 
 #include "backend.h"
+#include "base/shell.h"
 #include "names.h"
 
 /* ---- creating ---- */
+
+struct survey {
+    const struct archive_store *store;
+    bool has_timelines;
+};
 
 static bool refuse_foreign(void *context, const struct archive_object *object, struct error *error)
 {
     static const char *const ours[] = {NAME_MARKER, FOLDER_TIMELINES, FOLDER_CHUNKS, FOLDER_CHECKS,
                                        FOLDER_TEMPORARY};
+    struct survey *survey = context;
+    survey->has_timelines |= strncmp(object->name, FOLDER_TIMELINES, strlen(FOLDER_TIMELINES)) == 0;
     for (size_t i = 0; i < sizeof ours / sizeof ours[0]; i++) {
         if (strncmp(object->name, ours[i], strlen(ours[i])) == 0) {
             return true;
@@ -20,22 +30,44 @@ static bool refuse_foreign(void *context, const struct archive_object *object, s
     return error_refuse(error, ERROR_PRECONDITION,
                         "%s is not an archive and is not empty (it contains %s): use an empty "
                         "directory or prefix",
-                        archive_store_name(context), object->name);
+                        archive_store_name(survey->store), object->name);
 }
 
-bool archive_create(struct archive_store *store, struct error *error)
+static bool refuse_absent(const struct archive_store *store, struct error *error)
 {
-    if (store->ops->prepare != NULL && !store->ops->prepare(store, error)) {
-        return false;
-    }
+    return error_refuse(error, ERROR_PRECONDITION,
+                        "%s has no archive: check that the destination is mounted. To begin a new "
+                        "archive there, run: holdfast archive init %s",
+                        store->name, shell_word(store->name).text);
+}
+
+static bool ensure_marker(struct archive_store *store, bool may_begin, struct error *error)
+{
+    struct survey survey = {.store = store};
     struct buffer content = {0};
     bool exists = archive_store_get(store, NAME_MARKER, &content, error);
     buffer_free(&content);
     /* ERROR_DAMAGED means that the marker is missing or damaged. It is then written, unless the
      * destination contains foreign objects. */
     return exists || (error->kind == ERROR_DAMAGED &&
-                      archive_store_list(store, "", refuse_foreign, store, error) &&
+                      archive_store_list(store, "", refuse_foreign, &survey, error) &&
+                      (may_begin || survey.has_timelines || refuse_absent(store, error)) &&
                       archive_store_put(store, NAME_MARKER, BYTES_LITERAL(MARKER_CONTENT), error));
+}
+
+bool archive_create(struct archive_store *store, struct error *error)
+{
+    return (store->ops->prepare == NULL || store->ops->prepare(store, error)) &&
+           ensure_marker(store, true, error);
+}
+
+bool archive_resume(struct archive_store *store, struct error *error)
+{
+    bool is_bucket = store->s3 != NULL;
+    if (!is_bucket && access(store->name, F_OK) != 0 && errno == ENOENT) {
+        return refuse_absent(store, error);
+    }
+    return ensure_marker(store, is_bucket, error);
 }
 
 bool archive_timeline_create(struct archive_store *store, const struct archive_timeline *timeline,
@@ -67,7 +99,7 @@ bool archive_timeline_confirm(struct archive_store *store, const struct archive_
         error_refuse(error, ERROR_DAMAGED,
                      "timeline %016" PRIx64 " has disappeared from %s, so nothing can be restored; "
                      "check that the destination is mounted. If its objects were deleted, put them "
-                     "back, or restart the archiver to begin again",
+                     "back, or run `holdfast archive init` and restart the archiver to begin again",
                      timeline->id, archive_store_name(store));
     }
     return false;

@@ -98,6 +98,7 @@
     X(NULL, user_token_remove) \
     X("Cluster administration", backup) \
     X(NULL, archive) \
+    X(NULL, archive_init) \
     X(NULL, archive_list) \
     X(NULL, archive_check) \
     X(NULL, archive_abandon) \

@@ -36,7 +36,7 @@ def environment_with(variables: Mapping[str, str]) -> dict[str, str]:
 def read_archive(
     command: str, destination: object, *options: object, env: Mapping[str, str] | None = None
 ) -> subprocess.CompletedProcess[str]:
-    """Runs `holdfast archive list` or `holdfast archive check`."""
+    """Runs a subcommand of `holdfast archive`."""
     arguments = [str(each) for each in (harness.HOLDFAST, "archive", command, destination, *options)]
     return subprocess.run(
         arguments, capture_output=True, text=True, timeout=seconds(60), env=environment_with(env or {}), check=False
@@ -51,7 +51,7 @@ def timelines(destination: object, env: Mapping[str, str] | None = None) -> list
 
 
 class Archiver:
-    """Can be started again after it has ended. Its output accumulates."""
+    """Can be started again after it has ended. Its output accumulates. A new or empty directory is initialized."""
 
     def __init__(
         self, endpoints: str, destination: object, *options: object, env: Mapping[str, str] | None = None
@@ -66,6 +66,9 @@ class Archiver:
         self.log_path = directory / "stderr"
         self.output_path = directory / "stdout"
         self.process: subprocess.Popen[bytes] | None = None
+        if isinstance(destination, pathlib.Path) and not any(destination.glob("*")):
+            initialized = read_archive("init", destination)
+            assert initialized.returncode == 0, initialized.stderr
 
     def start(self) -> None:
         assert self.process is None, "the archiver is already running"

@@ -122,7 +122,11 @@ class Namespace:
     def start_deployment(self, deployment):
         """Starts one replica, which has the name of the Service."""
         name = deployment["metadata"]["name"]
-        return self.start(name, deployment["spec"]["template"]["spec"], [f"{name}.{self.name}"])
+        spec, hosts = deployment["spec"]["template"]["spec"], [f"{name}.{self.name}"]
+        for container in spec.get("initContainers", []):
+            pod = self.start(name, spec | {"containers": [{"env": []} | container]}, hosts)
+            assert pod.process.wait(seconds(60)) == 0, pod.log.read_text()
+        return self.start(name, spec, hosts)
 
     def run_job(self, job):
         """Runs its containers in turn, until one fails. Returns the exit status and the output of this run."""

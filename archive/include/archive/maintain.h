@@ -12,6 +12,9 @@
 /* Initializes an empty destination as an archive. Does nothing if it already is one. Fails with
  * ERROR_PRECONDITION if the destination contains anything else. */
 bool archive_create(struct archive_store *store, struct error *error);
+/* Like archive_create, but fails with ERROR_PRECONDITION for a directory that has no archive yet,
+ * because it could be the mount point of a missing volume. */
+bool archive_resume(struct archive_store *store, struct error *error);
 /* Adds a timeline to the archive by storing its origin object. That object records the id,
  * sequence, predecessor, witness and creator from struct archive_timeline (catalog.h). */
 bool archive_timeline_create(struct archive_store *store, const struct archive_timeline *timeline,

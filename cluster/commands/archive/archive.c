@@ -176,12 +176,14 @@ const struct subcommand archive_subcommand = {
     .summary = "Copy every committed log entry, and periodic base backups, to a directory or an "
                "S3-compatible bucket, until stopped. `holdfastd --restore DEST` restores any point "
                "in the archive.",
-    .details = "DEST is a directory or s3://BUCKET/PREFIX. For a bucket, set AWS_ACCESS_KEY_ID and "
+    .details = "DEST is s3://BUCKET/PREFIX, or a directory that `holdfast archive init` has "
+               "prepared. For a bucket, set AWS_ACCESS_KEY_ID and "
                "AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE, and AWS_REGION or "
                "AWS_ENDPOINT_URL. The archive contains the whole ledger, and is not encrypted.\n\n"
                "The archiver needs the `backup` role. It keeps retrying while the cluster or the "
                "destination is unavailable. It exits with status 1 if, at the start, access is "
-               "denied or DEST contains other files or another cluster. With -o json, it prints a "
+               "denied, a directory has no archive, or DEST contains other files or another "
+               "cluster. With -o json, it prints a "
                "line whenever the last restorable index advances.",
     .examples = "holdfast archive /mnt/backup/holdfast --keep 30d\n"
                 "holdfast archive s3://backups/holdfast --metrics-address 127.0.0.1:7075\n",

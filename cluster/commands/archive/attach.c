@@ -232,7 +232,7 @@ bool attach(struct archiver *archiver, struct attachment *attachment, struct err
     struct log_query queries[LIMIT_CLIENT_GIVEN_ENDPOINTS];
     struct archive_catalog catalog = {0};
     size_t count = archiver->endpoints.count;
-    if (!archive_create(archiver->log_store, error) ||
+    if (!archive_resume(archiver->log_store, error) ||
         !archive_catalog_load(archiver->log_store, &catalog, error)) {
         archive_catalog_free(&catalog);
         return false;

@@ -29,6 +29,16 @@ spec:
       {{- include "holdfast.podMetadata" (list . $name) | nindent 6 }}
     spec:
       {{- include "holdfast.pod" . | nindent 6 }}
+      {{- if not (hasPrefix "s3://" $archive.destination) }}
+      # A pod never starts without its volume, so an empty directory is a new archive.
+      initContainers:
+        - name: init
+          {{- include "holdfast.container" . | nindent 10 }}
+          command: {{ list "holdfast" "archive" "init" $archive.destination | toJson }}
+          resources: {{ toJson $archive.resources }}
+          volumeMounts:
+            - {name: archive, mountPath: /archive}
+      {{- end }}
       containers:
         - name: archive
           {{- include "holdfast.container" . | nindent 10 }}
