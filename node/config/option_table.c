@@ -217,7 +217,7 @@ const struct option_row option_table[OPTION_COUNT] = {
                          .help = "the archive's timeline to restore; see `holdfast archive list`"},
     [OPTION_DROP_TOKENS] = {.name = "drop-tokens",
                             .value = "off|on",
-                            .default_text = "off",
+                            .default_text = "off; required if the discarded log revokes access",
                             .help = "on: revoke the tokens of all users in the restored ledger"},
     [OPTION_REHEARSAL] = {.name = "rehearsal",
                           .value = "off|on",

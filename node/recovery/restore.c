@@ -10,6 +10,7 @@
  * - Copy the files into the next state generation, and verify their checksums.
  * - Replay the archived log, if there is one.
  * - Verify the state.
+ * - Search the discarded log for revoked access (discarded_revocations.h).
  * - Start a new timeline.
  * - Write the manifest that refers to the new state.
  *
@@ -26,6 +27,7 @@
 #include "build.h"
 #include "core/membership/upgrade.h"
 #include "daemon/log.h"
+#include "discarded_revocations.h"
 #include "fence.h"
 #include "new_cluster.h"
 #include "restore_directory.h"
@@ -245,7 +247,10 @@ static bool start_timeline(struct restore *restore, struct error *error)
     uint64_t known_index = restore->source.highest_index;
     struct ledger *ledger =
         ledger_open_knowing(state->ops->records(state->state), build_ledger_version_known(), error);
-    bool changed = ledger != NULL && restored_users_list(ledger, &restore->users, error) &&
+    bool changed = ledger != NULL &&
+                   discarded_revocations_check(&restore->source, options, ledger,
+                                               state->ops->applied_index(state->state), error) &&
+                   restored_users_list(ledger, &restore->users, error) &&
                    ledger_remove_node_registrations(ledger, error) &&
                    (!options->drop_tokens || ledger_drop_tokens(ledger, error));
     ledger_close(ledger);

@@ -97,4 +97,4 @@ restore:
   enabled: false
   from: "" # an archive or a backup; default: archive.destination
   until: "" # a time or a log index; default: the end of the archive
-  extraArgs: [] # such as [--timeline, ID]
+  extraArgs: [] # such as [--timeline, ID] or [--drop-tokens, 'on']

@@ -207,10 +207,12 @@ static bool restore_into(struct trial_restore *trial, const struct archive_point
     char until[24];
     snprintf(timeline, sizeof timeline, "%016" PRIx64, point->timeline->id);
     snprintf(until, sizeof until, "%" PRIu64, point->last_index);
-    /* The restored node is never started, so the peer address is only a placeholder. */
-    char *const argv[] = {
-        program,  "--restore", destination, "--timeline", timeline,         "--until",        until,
-        "--data", directory,   "--id",      "1",          "--peer-address", "127.0.0.1:7071", NULL};
+    /* The restored node is never started, so the peer address is only a placeholder. A rehearsal
+     * fences nothing, and does not stop at revocations in the later log. */
+    char *const argv[] = {program,          "--restore",   destination, "--timeline",
+                          timeline,         "--until",     until,       "--data",
+                          directory,        "--id",        "1",         "--peer-address",
+                          "127.0.0.1:7071", "--rehearsal", "on",        NULL};
     /* Ctrl-C stops holdfastd. This process must survive the signal, so that it can remove the copy
      * of the ledger. An empty handler is used because holdfastd would inherit SIG_IGN. */
     void (*previous_handler)(int) = signal(SIGINT, ignore_signal);
