@@ -9,6 +9,10 @@
 
 #include "raft/replica.h"
 
+/* More entries than a log can average, so that no log overtakes the clock. An index then has at
+ * most 15 digits, which spreadsheets keep exact, for more than 200 years. */
+#define INDEXES_PER_MS 100
+
 bool new_cluster_random(uint64_t *number, struct error *error)
 {
     *number = 0;
@@ -45,6 +49,15 @@ bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, u
     return state->ops->commit(state->state, index, error);
 }
 
+/* Returns a start index that is higher for every later recovery from the same source. It moves
+ * ahead of the clock by one gap for each ancestor, as the source's own indexes have. */
+static uint64_t start_index_by_clock(const struct ledger_timeline *timeline)
+{
+    int64_t now_ms = build_wall_ms();
+    return (now_ms > 0 ? (uint64_t)now_ms : 0) * INDEXES_PER_MS +
+           timeline->ancestor_count * RESTORED_LOG_GAP;
+}
+
 bool new_cluster_start_timeline(const struct state_store *state, uint64_t highest_index,
                                 struct ledger_timeline *timeline, struct error *error)
 {
@@ -61,7 +74,12 @@ bool new_cluster_start_timeline(const struct state_store *state, uint64_t highes
         return error_set(error, "log index %" PRIu64 " is too high to start a timeline above it",
                          highest_index);
     }
-    timeline->start_index = highest_index + RESTORED_LOG_GAP;
+    uint64_t by_clock = start_index_by_clock(timeline);
+    if (by_clock > (uint64_t)LIMIT_QUANTITY - RESTORED_LOG_GAP) {
+        return error_set(error, "this machine's clock is too far in the future: set it correctly");
+    }
+    uint64_t by_source = highest_index + RESTORED_LOG_GAP;
+    timeline->start_index = by_clock > by_source ? by_clock : by_source;
     return ledger_timeline_store(state->ops->records(state->state), timeline, error) &&
            state->ops->commit(state->state, timeline->start_index, error);
 }

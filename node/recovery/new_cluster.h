@@ -28,11 +28,12 @@ bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, u
 
 /*
  * Starts a new timeline: the history of the new cluster, which branches off from the old one. The
- * timeline's id and predecessor must already be set. Stores the timeline in the state. Then commits
+ * timeline's id and ancestors must already be set. Stores the timeline in the state. Then commits
  * the state, including any other pending changes, at the timeline's start index.
  *
- * The start index is max(applied index, highest_index) + RESTORED_LOG_GAP. A log index that a
- * client saved from the old cluster therefore cannot refer to a new entry.
+ * The start index is at least max(applied index, highest_index) + RESTORED_LOG_GAP. A log index
+ * that a client saved from the old cluster therefore cannot refer to a new entry. The index also
+ * rises with the wall clock, so that two recoveries from the same source share no index.
  */
 bool new_cluster_start_timeline(const struct state_store *state, uint64_t highest_index,
                                 struct ledger_timeline *timeline, struct error *error);

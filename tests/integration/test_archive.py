@@ -262,10 +262,10 @@ class BaseBackups(ArchiveCase):
 
 
 class Timelines(ArchiveCase):
-    def restored(self, source: pathlib.Path) -> Cluster:
+    def restored(self, source: pathlib.Path, *options: object) -> Cluster:
         cluster = self.new_cluster(1)
         node = cluster.nodes[0]
-        command = [harness.HOLDFASTD, "--restore", source, "--data", node.data]
+        command = [harness.HOLDFASTD, "--restore", source, "--data", node.data, *options]
         command += ["--id", node.id, "--peer-address", node.peer_address]
         run = subprocess.run(
             list(map(str, command)), capture_output=True, text=True, env=environment_with({}), check=False
@@ -293,7 +293,7 @@ class Timelines(ArchiveCase):
         self.write(first)
         write_empty_entries(first.leader(), 1000)
         self.archive_briefly(first)
-        abandoned = self.archive_briefly(self.restored(self.destination))
+        abandoned = self.archive_briefly(self.restored(self.destination, "--above-index", 2**52))
         latest = self.restored(plain)
         latest_id = latest.leader().status(5).cluster_id
         self.assertLess(self.archive_briefly(latest).durable_index(), abandoned.durable_index())

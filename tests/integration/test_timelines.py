@@ -17,6 +17,8 @@ from recovery import GAP, RecoveryCase, facts_of, run
 
 from cluster import Cluster
 
+HIGH_INDEX = 5000 * GAP  # above what the clock gives
+
 
 class TimelineCase(RecoveryCase):
     def setUp(self) -> None:
@@ -41,13 +43,13 @@ class Indexes(TimelineCase):
         new.is_member(second)
         new.wait_caught_up(second)
         for status in new.statuses():
-            self.assertEqual((status.branch_index, status.timeline_start_index), (index, index + GAP))
+            self.assertEqual((status.branch_index, status.timeline_start_index), (index, int(facts["start_index"])))
             self.assertEqual(status.cluster_id, facts["new_timeline"])
         self.assertIn(f'"branch_index":{index},', self.holdfast(new, "cluster", "status", "-o", "json").stdout)
         new.check_sound()
 
-        again = self.restore(backup, self.new_cluster(1).nodes[0], "--above-index", 3 * GAP)
-        self.assertEqual(int(facts_of(again.stdout)["start_index"]), 4 * GAP)
+        again = self.restore(backup, self.new_cluster(1).nodes[0], "--above-index", HIGH_INDEX)
+        self.assertEqual(int(facts_of(again.stdout)["start_index"]), HIGH_INDEX + GAP)
         node = self.new_cluster(1).nodes[0]
         self.assertIn("too high", self.restore(backup, node, "--above-index", 2**53 - 1, status=1).stderr)
         self.assertFalse(node.data.exists())
@@ -55,7 +57,7 @@ class Indexes(TimelineCase):
     def test_a_forced_cluster_reuses_no_index(self) -> None:
         """Consumers of the broker's feed skip every change whose index is not above the last that they saw."""
         (node,) = self.old.nodes
-        for options, highest in (((), None), (("--above-index", 5 * GAP), 5 * GAP)):
+        for options, highest in (((), None), (("--above-index", HIGH_INDEX), HIGH_INDEX)):
             before = json.loads(self.holdfast(self.old, "stock", "set", "MUG", 5, "-o", "json").stdout)["log_index"]
             old_id = node.status(5).cluster_id
             self.assertEqual(node.terminate(), 0)
@@ -66,7 +68,7 @@ class Indexes(TimelineCase):
             status = self.start_alone(self.old).leader().status(5)
             self.assertEqual(status.predecessor_cluster_id, old_id)
             self.assertIn(status.branch_index, range(before, before + 1000))
-            self.assertEqual(status.timeline_start_index, (highest or status.branch_index) + GAP)
+            self.assertGreaterEqual(status.timeline_start_index, (highest or status.branch_index) + GAP)
             after = json.loads(self.holdfast(self.old, "stock", "set", "MUG", 6, "-o", "json").stdout)["log_index"]
             self.assertGreater(after, status.timeline_start_index)
         self.old.check_sound()
