@@ -13,6 +13,7 @@
 
 #include "base/hash.h"
 #include "configuration.h"
+#include "raft/member_list.h"
 
 static int compare_ids(const void *left, const void *right)
 {
@@ -26,24 +27,44 @@ uint64_t replica_cluster_id(struct bytes bootstrap)
     return hash128_of(bootstrap).low;
 }
 
+void member_list_decode(struct bytes configuration, struct member_list *list)
+{
+    struct raft_configuration decoded;
+    struct error ignored;
+    list->count = 0;
+    if (!configuration_is_valid(configuration, &ignored) ||
+        !configuration_decode(configuration, &decoded, &ignored)) {
+        return;
+    }
+    for (unsigned i = 0; i < decoded.n; i++) {
+        struct listed_member *member = &list->items[list->count++];
+        member->id = decoded.servers[i].id;
+        member->is_voter = decoded.servers[i].role == RAFT_VOTER;
+        snprintf(member->address, sizeof member->address, "%s", decoded.servers[i].address);
+    }
+    raft_configuration_close(&decoded);
+}
+
+const struct listed_member *member_list_find(const struct member_list *list, uint64_t id)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        if (list->items[i].id == id) {
+            return &list->items[i];
+        }
+    }
+    return NULL;
+}
+
 bool replica_address_in(struct bytes configuration, uint64_t id,
                         char address[LIMIT_ADDRESS_BYTES + 1])
 {
-    struct raft_configuration decoded;
-    struct error error;
-    bool found = false;
-    if (!configuration_is_valid(configuration, &error) ||
-        !configuration_decode(configuration, &decoded, &error)) {
-        return false;
+    struct member_list list;
+    member_list_decode(configuration, &list);
+    const struct listed_member *member = member_list_find(&list, id);
+    if (member != NULL) {
+        snprintf(address, LIMIT_ADDRESS_BYTES + 1, "%s", member->address);
     }
-    for (unsigned i = 0; i < decoded.n; i++) {
-        if (decoded.servers[i].id == id) {
-            snprintf(address, LIMIT_ADDRESS_BYTES + 1, "%s", decoded.servers[i].address);
-            found = true;
-        }
-    }
-    raft_configuration_close(&decoded);
-    return found;
+    return member != NULL;
 }
 
 bool replica_bootstrap_entry(const struct replica_member *members, size_t count, struct buffer *out,
@@ -62,13 +83,7 @@ bool replica_bootstrap_entry(const struct replica_member *members, size_t count,
 
 size_t replica_count_members(struct bytes configuration)
 {
-    struct raft_configuration decoded;
-    struct error ignored;
-    if (!configuration_is_valid(configuration, &ignored) ||
-        !configuration_decode(configuration, &decoded, &ignored)) {
-        return 0;
-    }
-    size_t count = decoded.n;
-    raft_configuration_close(&decoded);
-    return count;
+    struct member_list list;
+    member_list_decode(configuration, &list);
+    return list.count;
 }

@@ -240,7 +240,7 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_FENCE_PREDECESSOR] =
         {.name = "fence-predecessor",
          .value = "off|on",
-         .default_text = "off",
+         .default_text = "on, if the old cluster is down",
          .help = "for --restore and --force-new-cluster; on: the new cluster replaces the old one; "
                  "an old node stops serving when it finds the new cluster at a member's address"},
     [OPTION_CHECK_BACKUP] = {.name = "check-backup",

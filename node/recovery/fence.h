@@ -7,7 +7,7 @@
  * If a node of the new cluster (the successor) runs at one of those addresses, the two nodes learn
  * of each other in the handshake. Both report a split brain.
  *
- * If the operator declared the recovery a replacement, the old node also fences itself. A fenced
+ * If the recovery is a replacement (fence_default.h), the old node also fences itself. A fenced
  * node ignores its peers, proposes nothing, and refuses commands, linearizable reads, Watch and
  * membership changes. The fence lasts across restarts until an operator lifts it. Once the fence is
  * lifted, the same successor cannot fence the node again. If cluster A was recovered as B, and B as

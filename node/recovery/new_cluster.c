@@ -7,6 +7,7 @@
 #include <sys/random.h>
 #include <time.h>
 
+#include "build.h"
 #include "raft/replica.h"
 
 /* More entries than a log can average, so that no log overtakes the clock. An index then has at
@@ -82,6 +83,13 @@ bool new_cluster_start_timeline(const struct state_store *state, uint64_t highes
     timeline->start_index = by_clock > by_source ? by_clock : by_source;
     return ledger_timeline_store(state->ops->records(state->state), timeline, error) &&
            state->ops->commit(state->state, timeline->start_index, error);
+}
+
+void new_cluster_print_fencing(bool fences)
+{
+    printf("%s\n",
+           fences ? "An old node is fenced when it finds the new cluster at a member's address."
+                  : "The old cluster will not be fenced.");
 }
 
 const char *new_cluster_time_text(int64_t time_ms, char text[TIME_TEXT_BYTES])

@@ -38,6 +38,9 @@ bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, u
 bool new_cluster_start_timeline(const struct state_store *state, uint64_t highest_index,
                                 struct ledger_timeline *timeline, struct error *error);
 
+/* Prints whether the new cluster fences the old one. */
+void new_cluster_print_fencing(bool fences);
+
 #define TIME_TEXT_BYTES 40
 /* Formats a time as 2026-11-20T07:35:00.000Z. Returns `text`. */
 const char *new_cluster_time_text(int64_t time_ms, char text[TIME_TEXT_BYTES]);

@@ -5,6 +5,7 @@
  * - Open the old directory as a normal start would. This takes its lock and validates the manifest,
  *   the log and the state.
  * - Verify the state (survivor_check.h).
+ * - Decide whether the new cluster fences the old one (fence_default.h).
  * - Copy the state into the new directory with a checkpoint.
  * - Apply the rest of the old log to the copy, treating every entry as committed.
  * - Write the new manifest. It has a new cluster id and a snapshot. The snapshot is at the log
@@ -33,6 +34,7 @@
 #include "core/membership/startup_load.h"
 #include "daemon/log.h"
 #include "fence.h"
+#include "fence_default.h"
 #include "new_cluster.h"
 #include "standby_contact.h"
 #include "storage/state_db.h"
@@ -49,6 +51,8 @@ struct recovery {
     uint64_t term; /* the node's current Raft term */
     struct contact_record contact;
     struct survivor_check check;
+    struct member_list members; /* of the old cluster */
+    bool fences;
 
     struct data_directory *directory;
     struct state_store state;
@@ -96,6 +100,7 @@ static bool open_old(struct recovery *recovery, struct error *error)
         *error = found->state_error;
         return false;
     }
+    member_list_decode(startup_load_members(found), &recovery->members);
     recovery->term = data_directory_term(recovery->old.directory);
     if (recovery->old.log != NULL) {
         recovery->last_index = log_store_last_index(recovery->old.log);
@@ -205,6 +210,10 @@ static void print_how_to_confirm(const struct recovery *recovery)
     printf("no cluster was created. To create %s, confirm the id of the cluster to abandon:\n"
            "  --confirm-data-loss %016" PRIx64 "\n",
            recovery->options->force_new_cluster, recovery->old.cluster_id);
+    if (fence_default_is_missing(recovery->options, &recovery->members)) {
+        printf("This node is not listed as a voter, so also add --fence-predecessor on for a "
+               "failover, or off for a drill.\n");
+    }
 }
 
 /* ---- the new directory ---- */
@@ -231,8 +240,7 @@ static bool open_new(struct recovery *recovery, struct error *error)
     recovery->directory = data_directory_open(&options, error);
     if (recovery->directory == NULL ||
         !data_directory_store_predecessor(recovery->directory, recovery->old.cluster_id, error) ||
-        (recovery->options->fence_predecessor &&
-         !fence_declare_replacement(recovery->directory, error))) {
+        (recovery->fences && !fence_declare_replacement(recovery->directory, error))) {
         return false;
     }
     const char *path = data_directory_state_path(recovery->directory);
@@ -300,6 +308,8 @@ static bool recover(struct recovery *recovery, struct error *error)
                                                 build_wall_ms()};
     recovery->timeline.predecessor_id = predecessor.id;
     return check_absent(recovery->options->force_new_cluster, error) &&
+           fence_default_for_directory(recovery->options, &recovery->members, &recovery->fences,
+                                       error) &&
            new_cluster_random(&recovery->timeline.id, error) && open_new(recovery, error) &&
            apply_log(recovery, error) &&
            ledger_timeline_inherit(recovery->state.ops->records(recovery->state.state), predecessor,
@@ -351,6 +361,7 @@ static void print_result(const struct recovery *recovery)
         recovery->timeline.id, recovery->options->id, recovery->last_index,
         recovery->timeline.start_index, shell_word(options_config_file(recovery->options)).text,
         shell_word(recovery->options->force_new_cluster).text, recovery->options->data);
+    new_cluster_print_fencing(recovery->fences);
 }
 
 enum recovery_outcome recovery_run(const struct node_options *options, struct error *error)

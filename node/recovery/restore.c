@@ -6,6 +6,7 @@
  *
  * A restore works like receiving a snapshot (core/snapshot/fetching.h), with a backup in place of
  * the sending node:
+ * - Decide whether the new cluster fences the old one (fence_default.h).
  * - Create the data directory.
  * - Copy the files into the next state generation, and verify their checksums.
  * - Replay the archived log, if there is one.
@@ -29,6 +30,7 @@
 #include "daemon/log.h"
 #include "discarded_revocations.h"
 #include "fence.h"
+#include "fence_default.h"
 #include "new_cluster.h"
 #include "restore_directory.h"
 #include "restore_progress.h"
@@ -50,6 +52,7 @@ struct restore {
     struct state_store state; /* state.ops is NULL while the state is closed */
     struct ledger_timeline timeline;
     struct restored_users users;
+    bool fences;
 };
 
 /* ---- the target directory ---- */
@@ -275,8 +278,7 @@ static bool install(struct restore *restore, struct error *error)
            (restore->timeline.purpose != TIMELINE_SERVICE ||
             data_directory_store_predecessor(restore->directory, restore->timeline.predecessor_id,
                                              error)) &&
-           (!restore->options->fence_predecessor ||
-            fence_declare_replacement(restore->directory, error)) &&
+           (!restore->fences || fence_declare_replacement(restore->directory, error)) &&
            data_directory_store_hard_state(restore->directory, FIRST_TERM, 0, error) &&
            data_directory_install(restore->directory, &snapshot, &empty_lineage, error);
 }
@@ -341,6 +343,7 @@ static void print_result(const struct restore *restore, const struct backup_find
            "add others: holdfast cluster add ID HOST:PORT   (each with an empty directory)\n",
            options->id, restore->timeline.id, options->data, elapsed, point,
            shell_word(options_config_file(options)).text, shell_word(options->data).text);
+    new_cluster_print_fencing(restore->fences);
 }
 
 /* ---- the main sequence ---- */
@@ -361,6 +364,7 @@ bool restore_run(const struct node_options *options, struct error *error)
     *error = (struct error){0};
     bool done = restore_source_open(&restore.source, options, restore_watch_signals(), error) &&
                 restore_directory_claim(&restore.claim, options->data, error) &&
+                fence_default_for_restore(options, &restore.fences, error) &&
                 build_data_directory(&restore, &findings, error) &&
                 restore_directory_finish(&restore.claim, error);
     close_state(&restore, &ignored);

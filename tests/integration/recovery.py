@@ -27,6 +27,7 @@ sys.path.insert(0, str(harness.SOURCES / "tests" / "manual"))
 import pages  # noqa: E402
 
 GAP = 10**12  # RESTORED_LOG_GAP
+NO_FENCE = ("--fence-predecessor", "off")
 PAGE = harness.SOURCES / "docs" / "operating" / "disaster-recovery.md"
 Run = subprocess.CompletedProcess[str]
 
@@ -63,7 +64,10 @@ class RecoveryCase(harness.TestCase):
     def restore(
         self, source: object, node: Node, *options: object, status: int = 0, environment: dict[str, str] | None = None
     ) -> Run:
+        """Does not fence unless `options` say so, which saves the wait for old nodes."""
         place = ("--data", node.data, "--id", node.id, "--peer-address", node.peer_address)
+        if "--fence-predecessor" not in options:
+            options += NO_FENCE
         return self.expect(run(node.program, "--restore", source, *place, *options, environment=environment), status)
 
     def start_alone(self, cluster: Cluster) -> Cluster:

@@ -466,7 +466,7 @@ class Damage(ArchiveCase):
         self.assertGreater(archiver.metric("check_timestamp_seconds"), 0)
         node = self.new_cluster(1).nodes[0]
         command = [harness.HOLDFASTD, "--restore", self.destination, "--until", index, "--data", node.data]
-        command += ["--id", 1, "--peer-address", node.peer_address]
+        command += ["--id", 1, "--peer-address", node.peer_address, "--fence-predecessor", "off"]
         run = subprocess.run(
             list(map(str, command)), capture_output=True, text=True, env=environment_with({}), check=False
         )

@@ -47,7 +47,8 @@ class BackupCase(harness.TestCase):
 
     def restore(self, backup, node, status=0):
         """Makes the node's directory, as that of the first one of a new cluster."""
-        run = holdfastd("--restore", backup, "--data", node.data, "--id", node.id, "--peer-address", node.peer_address)
+        run = holdfastd("--restore", backup, "--data", node.data, "--id", node.id, "--peer-address", node.peer_address,
+                        "--fence-predecessor", "off")
         self.assertEqual(run.returncode, status, run.stdout + run.stderr)
         return run
 

@@ -72,7 +72,7 @@ class BucketCase(RecoveryCase):
         """Returns the process, its output and its data directory."""
         node = self.new_cluster(1).nodes[0]
         command = [node.program, "--restore", self.destination, "--data", node.data, "--id", 1]
-        command += ["--peer-address", node.peer_address, "--memory", "1GiB"]
+        command += ["--peer-address", node.peer_address, "--memory", "1GiB", "--fence-predecessor", "off"]
         with node.log_path.open("wb") as log:
             process = harness.spawn(command, stdout=log, stderr=log, env=environment_with(env))
         self.addCleanup(process.wait)

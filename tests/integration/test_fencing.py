@@ -12,7 +12,7 @@ import harness  # first: it finds grpcio and the stubs
 import grpc
 from harness import WORK, seconds, wait_until
 from holdfast.v1 import cluster_pb2, ledger_pb2
-from recovery import RecoveryCase, run
+from recovery import NO_FENCE, RecoveryCase, run
 from test_node_identity import IdentityCase, host_of
 
 from cluster import Cluster, Node, get_stock
@@ -95,10 +95,10 @@ class Fencing(FencingCase):
         again = self.holdfast(old, "cluster", "unfence", "-o", "json")
         self.assertEqual([json.loads(line)["unchanged"] for line in again.stdout.splitlines()], [True, True])
 
-    def test_a_plain_recovery_raises_the_alarm_and_fences_nothing(self) -> None:
+    def test_a_recovery_without_a_fence_raises_the_alarm(self) -> None:
         old, cluster_id = self.lose_cluster()
         new = self.new_cluster(1)
-        successor = self.force(old.nodes.pop(), new, cluster_id)
+        successor = self.force(old.nodes.pop(), new, cluster_id, *NO_FENCE)
         self.assertEqual(split_brain_metric(successor), "0")
         self.holdfast(new, "cluster", "verify")
 

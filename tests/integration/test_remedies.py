@@ -48,6 +48,7 @@ class Remedies(LogLossCase, CommandCase):
         self.run_holdfast("backup", volume / "backup", "--holdfastd", harness.HOLDFASTD, endpoints=cluster.endpoints)
         variables = image_environment() | {"HOLDFAST_DATA": volume / "data"}
         inside = ["env", *(f"{name}={value}" for name, value in variables.items()), harness.HOLDFASTD]
+        cluster.nodes[0].kill()
         done = run(*inside, "--restore", volume / "backup", "--id", 1, "--peer-address", cluster.nodes[0].peer_address)
         self.assertEqual(done.returncode, 0, done)
         self.assertIn("--confirm-data-loss", run(*inside, "--force-new-cluster", volume / "new").stdout)
@@ -158,7 +159,7 @@ class Remedies(LogLossCase, CommandCase):
         orders = self.sell(cluster, "tea", 5)
         target = node.data.with_name("forced")
         force = [node.program, "--data", node.data, "--force-new-cluster", target, "--peer-address", node.peer_address]
-        force += ["--confirm-data-loss", status_of(node).cluster_id]
+        force += ["--confirm-data-loss", status_of(node).cluster_id, "--fence-predecessor", "on"]
         self.assertEqual(node.terminate(), 0)
         for segment in node.data.rglob("*.log"):
             segment.unlink()

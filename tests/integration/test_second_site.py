@@ -55,7 +55,9 @@ class SecondSite(RecoveryCase):
             r"last heard from the leader at (\S+), .*up to log index (\d+).*-data-loss (\w+)", report, re.DOTALL
         )
         assert heard is not None, report
-        self.manual("Recovering from quorum loss", 1, {**paths, "3f2a9c0d11aa22bb": heard[3]})
+        self.manual(
+            "Recovering from quorum loss", 1, {**paths, "3f2a9c0d11aa22bb": f"{heard[3]} --fence-predecessor on"}
+        )
         node.told = ["--peer-address", node.peer_address]
         new.start()
         self.manual("Recovering from quorum loss", 2, {"10.0.0.1:7070": node.client_address})
@@ -149,7 +151,8 @@ class SecondSite(RecoveryCase):
         self.assertGreaterEqual(index, committed)
         self.manual("Switching sites without loss", 1, {"10.1.0.1:7070": new.endpoints})
         self.holdfast(new, "order", "sell", "order-1", "MUG=7")
-        # The old site stays read-only if it comes back.
+        # The old site stays read-only if it comes back, even if it never meets the new one.
+        new.nodes[0].kill()
         cluster.start()
         self.assertIn("read-only", self.holdfast(cluster, "order", "sell", "order-2", "MUG=7", status=1).stderr)
 

@@ -82,6 +82,7 @@ class StoredData(StoredCase):
         cluster = self.new_cluster(1, program=HOLDFASTD_NEXT)
         (node,) = cluster.nodes
         place = ["--data", node.data, "--id", str(node.id), "--peer-address", node.peer_address]
+        place += ["--fence-predecessor", "off"]
         run = subprocess.run([HOLDFASTD, "--restore", backup, *place], capture_output=True, text=True, check=False)
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
         node.told = []

@@ -125,7 +125,17 @@ class Restores(WithCluster):
         data = self.place / "data"
         shutil.rmtree(data, ignore_errors=True)
         place = ("--data", data, "--id", 1, "--peer-address", new_address())
-        return error_of(run(harness.HOLDFASTD, "--restore", self.backup, *place, environment=environment))
+        return error_of(
+            run(
+                harness.HOLDFASTD,
+                "--restore",
+                self.backup,
+                *place,
+                "--fence-predecessor",
+                "off",
+                environment=environment,
+            )
+        )
 
     def test_the_data_directory(self):
         steps = ("marker", *OPENING, "state", "removal of the marker")
@@ -160,7 +170,7 @@ class NewClusters(SyncCase):
             options = ("--force-new-cluster", data, "--confirm-data-loss", cluster_id)
             return error_of(run(harness.HOLDFASTD, "--data", node.data, *options, environment=environment))
 
-        steps = (*OPENING, "state")
+        steps = (*OPENING, "note of the replacement", "state")
         self.assertEqual(len(self.synced("/data$", attempt)), len(steps), steps)
 
     def test_an_initialized_one(self):

@@ -27,7 +27,7 @@ import sys
 import mistakes
 import pages
 
-SIOCSIFFLAGS, IFF_UP = 0x8914, 1
+SIOCSIFFLAGS, SIOCSIFADDR, SIOCSIFNETMASK, IFF_UP = 0x8914, 0x8916, 0x891C, 1
 README = pages.SOURCES / "README.md"
 EXPECTATION = re.compile(r"^(\S.*?) +# (?:=> (.+?)(?: \(exit status (\d)\))?|exit status (\d))$", re.MULTILINE)
 # The manual's system directories are placed below the test's own, and the test's user stands in for the service's.
@@ -47,8 +47,13 @@ expect() {
 
 
 def raise_loopback():
+    """Also gives it the address of the manual's first node, at which a restore listens."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as any_socket:
         fcntl.ioctl(any_socket, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+        for request, address in ((SIOCSIFADDR, "10.0.0.1"), (SIOCSIFNETMASK, "255.255.255.255")):
+            fcntl.ioctl(
+                any_socket, request, struct.pack("16sH2x4s16x", b"lo:1", socket.AF_INET, socket.inet_aton(address))
+            )
 
 
 class Shell:

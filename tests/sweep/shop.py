@@ -81,7 +81,7 @@ class Shop:
     @staticmethod
     def restore(node, backup):
         flags = ["--id", node.id, "--peer-address", node.peer_address, "--data", node.data]
-        node.run(PROGRAM, "--restore", backup, *flags)
+        node.run(PROGRAM, "--restore", backup, *flags, "--fence-predecessor", "off")
 
     def _sell(self, node, count):
         numbers = range(self.order_count, self.order_count + count)

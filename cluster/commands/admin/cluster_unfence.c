@@ -62,7 +62,7 @@ const struct subcommand cluster_unfence_subcommand = {
     .title = "Let a fenced cluster serve again",
     .summary = "Lift the fence on every member of a cluster that was replaced by a recovery. Exits "
                "with status 3 if a node cannot be reached.",
-    .details = "A recovery with --fence-predecessor fences the old cluster. Stop the new cluster "
+    .details = "By default, a recovery fences the old cluster. Stop the new cluster "
                "before you lift the fence, or both will sell the same units. The same recovery "
                "cannot fence these nodes again.",
     .examples = "holdfast cluster unfence --endpoints db1.example.com:7070\n",

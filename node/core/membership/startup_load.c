@@ -155,8 +155,7 @@ static bool open_state(struct core *core, struct startup_load *found, struct err
                path, applied_index, reached_index);
 }
 
-/* Returns the newest encoded member list, from the log or else from the snapshot. */
-static struct bytes latest_members(const struct startup_load *found)
+struct bytes startup_load_members(const struct startup_load *found)
 {
     struct bytes latest =
         bytes_of(found->snapshot.configuration, found->snapshot.configuration_len);
@@ -177,7 +176,7 @@ static bool open_ledger(struct core *core, struct startup_load *found, struct er
         applier_open(&core->applier, core->config.ledger_version_known, error)) {
         return true;
     }
-    if (error->kind != ERROR_DAMAGED || replica_count_members(latest_members(found)) < 2) {
+    if (error->kind != ERROR_DAMAGED || replica_count_members(startup_load_members(found)) < 2) {
         return false;
     }
     found->state_error = *error;
@@ -190,7 +189,7 @@ static bool open_ledger(struct core *core, struct startup_load *found, struct er
 static bool find_address(struct core *core, const struct startup_load *found, struct error *error)
 {
     const char *configured = core->config.address;
-    struct bytes latest = latest_members(found);
+    struct bytes latest = startup_load_members(found);
     struct error difference;
     if (latest.len == 0 || !replica_address_in(latest, core->config.id, core->address)) {
         if (configured == NULL) {

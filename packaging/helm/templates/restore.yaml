@@ -53,6 +53,11 @@ spec:
             - --until
             - {{ include "holdfast.text" . }}
             {{- end }}
+            {{- /* The Job cannot listen at the first pod's address, but check-no-nodes has found the old cluster down. */}}
+            {{- if not (regexMatch "--(fence-predecessor|rehearsal|read-only)" (join " " $restore.extraArgs)) }}
+            - --fence-predecessor
+            - 'on'
+            {{- end }}
             {{- range $restore.extraArgs }}
             - {{ quote . }}
             {{- end }}

@@ -1,0 +1,187 @@
+/* fence_default.c - see fence_default.h. */
+#include "fence_default.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <netdb.h>
+#include <poll.h>
+#include <stdio.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <uv.h>
+
+#include "base/address.h"
+#include "base/first_bytes.h"
+#include "base/listening.h"
+#include "config/option_table.h"
+#include "restore_progress.h"
+
+/* Long enough for one lost SYN. */
+#define CONNECT_SECONDS 2
+/* A running node dials each absent member at least once per PEER_BACKOFF_LAST_MS. */
+#define LISTEN_MS (PEER_BACKOFF_LAST_MS * 5 / 2)
+/* A node sends its handshake as soon as it has connected. */
+#define FIRST_BYTES_MS 500
+
+#define EXPLICIT_CHOICE                                                                            \
+    "add --fence-predecessor on to replace the old cluster, or off to leave it running"
+#define REPLACE_ADVICE                                                                             \
+    "If a majority of the voters works, use `holdfast cluster replace` instead. Otherwise stop "   \
+    "the old nodes, or " EXPLICIT_CHOICE
+
+static bool is_decided(const struct node_options *options)
+{
+    return options->raw_options.value[OPTION_FENCE_PREDECESSOR] != NULL || options->is_rehearsal ||
+           options->is_read_only;
+}
+
+/* ---- from a data directory ---- */
+
+static bool can_connect(const struct addrinfo *to)
+{
+    const struct timeval limit = {.tv_sec = CONNECT_SECONDS};
+    int fd = socket(to->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0) {
+        return false;
+    }
+    /* The send timeout also applies to connect(). */
+    bool is_connected = setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) == 0 &&
+                        connect(fd, to->ai_addr, to->ai_addrlen) == 0;
+    close(fd);
+    return is_connected;
+}
+
+/* A name that does not resolve counts as down, as that of a deleted pod. */
+static bool accepts_connections(const char *text)
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
+    struct address address;
+    struct addrinfo *found;
+    struct error ignored;
+    char port[8];
+    if (!address_parse(text, ADDRESS_TO_CONNECT, &address, &ignored)) {
+        return false;
+    }
+    snprintf(port, sizeof port, "%u", address.port);
+    if (getaddrinfo(address.host, port, &hints, &found) != 0) {
+        return false;
+    }
+    bool accepts = false;
+    for (const struct addrinfo *each = found; each != NULL && !accepts; each = each->ai_next) {
+        accepts = can_connect(each);
+    }
+    freeaddrinfo(found);
+    return accepts;
+}
+
+bool fence_default_is_missing(const struct node_options *options, const struct member_list *members)
+{
+    const struct listed_member *self = member_list_find(members, options->id);
+    return !is_decided(options) && (self == NULL || !self->is_voter);
+}
+
+bool fence_default_for_directory(const struct node_options *options,
+                                 const struct member_list *members, bool *fences,
+                                 struct error *error)
+{
+    *fences = !is_decided(options) || options->fence_predecessor;
+    if (fence_default_is_missing(options, members)) {
+        return error_set(error,
+                         "no cluster was created: node %" PRIu64 " is not listed as a voter in its "
+                         "directory, so this may be a drill; " EXPLICIT_CHOICE,
+                         options->id);
+    }
+    for (size_t i = 0; !is_decided(options) && i < members->count; i++) {
+        const struct listed_member *member = &members->items[i];
+        if (member->id != options->id && accepts_connections(member->address)) {
+            return error_set(error,
+                             "no cluster was created: node %" PRIu64 " of the old cluster still "
+                             "accepts connections at %s. " REPLACE_ADVICE,
+                             member->id, member->address);
+        }
+    }
+    return true;
+}
+
+/* ---- from a backup or an archive ---- */
+
+/* Accepts one connection. Returns true if it may be a node's, and then sets `host`. Health checks
+ * send either nothing or HTTP. */
+static bool accept_node(int listener, char host[NI_MAXHOST])
+{
+    struct sockaddr_storage from;
+    socklen_t from_len = sizeof from;
+    uint8_t first[32];
+    struct pollfd caller = {
+        .fd = accept4(listener, (struct sockaddr *)&from, &from_len, SOCK_CLOEXEC),
+        .events = POLLIN,
+    };
+    if (caller.fd < 0) {
+        return false;
+    }
+    ssize_t len = poll(&caller, 1, FIRST_BYTES_MS) > 0 ? read(caller.fd, first, sizeof first) : 0;
+    close(caller.fd);
+    if (len <= 0) {
+        return false;
+    }
+    if (getnameinfo((struct sockaddr *)&from, from_len, host, NI_MAXHOST, NULL, 0,
+                    NI_NUMERICHOST) != 0) {
+        snprintf(host, NI_MAXHOST, "an unknown address");
+    }
+    enum first_bytes protocol = first_bytes_classify(bytes_of(first, (size_t)len));
+    return protocol != FIRST_BYTES_HTTP1 && protocol != FIRST_BYTES_HTTP2;
+}
+
+static uint64_t now_ms(void)
+{
+    return uv_hrtime() / 1000000;
+}
+
+static bool check_no_node_dials(const struct listening *listening, const char *address,
+                                struct error *error)
+{
+    struct pollfd sockets[LIMIT_LISTEN_ADDRESSES];
+    char host[NI_MAXHOST];
+    for (size_t i = 0; i < listening->count; i++) {
+        sockets[i] = (struct pollfd){.fd = listening->sockets[i], .events = POLLIN};
+    }
+    for (uint64_t now = now_ms(), end = now + LISTEN_MS; now < end; now = now_ms()) {
+        int ready = poll(sockets, listening->count, (int)(end - now));
+        if (ready < 0 && errno != EINTR) {
+            return error_set(error, "cannot wait for connections to %s: %s", address,
+                             strerror(errno));
+        }
+        if (!restore_may_continue(error)) {
+            return false;
+        }
+        for (size_t i = 0; ready > 0 && i < listening->count; i++) {
+            if (sockets[i].revents != 0 && accept_node(sockets[i].fd, host)) {
+                return error_set(error,
+                                 "nothing was restored: a node at %s is still running, and has %s "
+                                 "in its member list. " REPLACE_ADVICE,
+                                 address_plain(host), address);
+            }
+        }
+    }
+    return true;
+}
+
+bool fence_default_for_restore(const struct node_options *options, bool *fences,
+                               struct error *error)
+{
+    struct listening listening;
+    struct error cause;
+    *fences = !is_decided(options) || options->fence_predecessor;
+    if (is_decided(options)) {
+        return true;
+    }
+    if (!listening_open(&listening, options->advertise_peer, &cause)) {
+        return error_set(error,
+                         "nothing was restored, because the old cluster may still be running: %s. "
+                         "Restore on the machine that has this address, or " EXPLICIT_CHOICE,
+                         cause.text);
+    }
+    bool is_down = check_no_node_dials(&listening, options->advertise_peer, error);
+    listening_close(&listening);
+    return is_down;
+}

@@ -1,0 +1,322 @@
+#!/usr/bin/python3
+"""Recovery with default options: it fences the old cluster but never a healthy one, and revives no access unasked."""
+
+import json
+import re
+import socket
+
+import harness  # first: it finds grpcio and the stubs
+
+# isort: split
+
+from archives import Archiver, read_archive, timelines
+from harness import WORK, seconds, wait_until
+from recovery import RecoveryCase, Shop, facts_of, run
+from test_fencing import FencingCase, status
+from test_node_identity import IdentityCase
+from test_restore import ArchiveCase
+
+PRUNING = ("--base-every", "1s", "--keep", "1s")
+
+
+def restore_command(source, node, address):
+    return [node.program, "--restore", source, "--data", node.data, "--id", node.id, "--peer-address", address]
+
+
+class DefaultCase(FencingCase):
+    def back_up(self, cluster):
+        backup = WORK.new("backups") / "copy"
+        self.holdfast(cluster, "backup", backup)
+        return backup
+
+    def stop_a_follower(self, cluster):
+        leader = cluster.leader()
+        follower = next(node for node in cluster.nodes if node is not leader)
+        self.assertEqual(follower.terminate(), 0)
+        return follower
+
+    def cluster_at(self, old):
+        """An empty cluster of one, with the id and the peer address of an old node."""
+        new = self.new_cluster(1)
+        new.nodes[0].id, new.nodes[0].peer_address = old.id, old.peer_address
+        return new
+
+    def assert_met_and_unfenced(self, old, event):
+        running = [node for node in old.nodes if node.running]
+        wait_until(lambda: all(node.log_events(event) for node in running), "the clusters do not meet", 60)
+        self.assertFalse(any(status(node).fenced for node in running))
+        self.holdfast(old, "stock", "set", "MUG", 9)
+
+
+class OldMajorityReturns(DefaultCase):
+    def cluster_with_one_mug(self):
+        old = self.open_cluster(3)
+        self.holdfast(old, "stock", "set", "MUG", 1)
+        old.wait_settled()
+        old.wait_equal_digests()
+        return old
+
+    def assert_sells_once(self, old, new):
+        self.holdfast(new, "order", "sell", "order-1", "MUG=1")
+        for node in old.nodes:
+            node.start()
+        self.wait_fenced(old.nodes)
+        refused = self.holdfast(old, "order", "sell", "order-2", "MUG=1", "--timeout", "1s", status=3)
+        self.assertIn("fenced", refused.stderr)
+
+    def test_after_the_manuals_forced_cluster(self):
+        old = self.cluster_with_one_mug()
+        for node in old.nodes:
+            node.kill()
+        survivor = old.nodes.pop()
+        paths = {"/var/lib/holdfast": survivor.data}
+        report = self.manual("Recovering from quorum loss", 0, paths, status=1).stdout
+        self.assertNotIn("--fence-predecessor", report)
+        cluster_id = re.search(r"--confirm-data-loss (\w+)", report)[1]
+        done = self.manual("Recovering from quorum loss", 1, {**paths, "3f2a9c0d11aa22bb": cluster_id})
+        self.assertIn("An old node is fenced", done.stdout)
+        new = self.cluster_at(survivor)
+        new.nodes[0].data = survivor.data
+        self.assert_sells_once(old, self.start_alone(new))
+
+    def test_after_the_manuals_restore(self):
+        old = self.cluster_with_one_mug()
+        archive = WORK.new("archive")
+        archiver = Archiver(old.endpoints, archive, "--interval", "20ms")
+        self.addCleanup(archiver.stop)
+        archiver.start()
+        archiver.wait_durable(status(old.leader()).applied_index)
+        archiver.stop()
+        for node in old.nodes:
+            node.kill()
+        new = self.cluster_at(old.nodes.pop(0))
+        (node,) = new.nodes
+        values = {"/archive/holdfast": archive, "/var/lib/holdfast": node.data, "10.0.0.1:7071": node.peer_address}
+        self.manual("Restoring from an archive", 1, values)
+        self.assert_sells_once(old, self.start_alone(new))
+
+
+class HealthyMajority(DefaultCase):
+    def test_a_mistaken_recovery_is_refused_while_the_shop_sells(self):
+        old = self.open_cluster(3)
+        backup = self.back_up(old)
+        cluster_id = status(old.leader()).cluster_id
+        stopped = self.stop_a_follower(old)
+        shop = Shop(old)
+        self.addCleanup(shop.stop)
+        (node,) = self.cluster_at(stopped).nodes
+        force = ("--data", stopped.data, "--force-new-cluster", node.data, "--confirm-data-loss", cluster_id)
+        for command, message in (
+            ((node.program, *force), "still accepts connections.*cluster replace"),
+            (restore_command(backup, node, stopped.peer_address), "is still running.*cluster replace"),
+            (restore_command(backup, node, old.leader().peer_address), "may still be running.*--fence-predecessor"),
+        ):
+            self.assertRegex(self.expect(run(*command), 1).stderr, message)
+            self.assertFalse(node.data.exists())
+        shop.wait_more(10)
+        self.assertFalse(any(status(each).fenced for each in old.nodes if each.running))
+
+    def test_a_rehearsal_at_a_members_address_fences_nothing(self):
+        old = self.open_cluster(3)
+        backup = self.back_up(old)
+        new = self.cluster_at(self.stop_a_follower(old))
+        (node,) = new.nodes
+        done = self.expect(run(*restore_command(backup, node, node.peer_address), "--rehearsal", "on"))
+        self.assertIn("will not be fenced", done.stdout)
+        self.start_alone(new)
+        self.assert_met_and_unfenced(old, "refused-by-peer")
+
+    def test_a_standby_needs_a_choice_and_its_drill_fences_nothing(self):
+        old = self.open_cluster(3)
+        standby = old.new_node(4)
+        standby.start()
+        self.holdfast(old, "cluster", "add", 4, standby.peer_address)
+        old.wait_caught_up(standby)
+        cluster_id = status(standby).cluster_id
+        self.assertEqual(standby.terminate(), 0)
+        new = self.new_cluster(1)
+        force = (standby.program, "--data", standby.data, "--force-new-cluster", new.nodes[0].data)
+        self.assertIn("off for a drill", self.expect(run(*force), 1).stdout)
+        self.assertIn("not listed as a voter", self.expect(run(*force, "--confirm-data-loss", cluster_id), 1).stderr)
+        self.force(standby, new, cluster_id, "--fence-predecessor", "off")
+        self.assert_met_and_unfenced(old, "split-brain")
+
+    def test_health_checks_do_not_count_as_nodes(self):
+        backup = self.back_up(self.open_cluster(1))
+        (node,) = self.new_cluster(1).nodes
+        host, _, port = node.peer_address.rpartition(":")
+        process = harness.spawn(list(map(str, restore_command(backup, node, node.peer_address))))
+        self.addCleanup(process.kill)
+
+        def check(request):
+            with socket.socket() as connection:
+                return connection.connect_ex((host, int(port))) == 0 and connection.sendall(request) is None
+
+        for request in (b"", b"GET /health HTTP/1.1\r\nHost: node\r\n\r\n"):
+            wait_until(lambda request=request: check(request), "the restore does not listen", 30)
+        self.assertEqual(process.wait(seconds(60)), 0)
+        self.assertTrue((node.data / "replacement").exists())
+
+
+class HealthyMajorityWithTls(IdentityCase, DefaultCase):
+    def test_a_mistaken_restore_is_refused(self):
+        old = self.start(3)
+        old.wait_settled()
+        backup = WORK.new("backups") / "copy"
+        self.run_verb("backup", str(backup))
+        stopped = self.stop_a_follower(old)
+        (node,) = self.cluster_at(stopped).nodes
+        refused = self.expect(run(*restore_command(backup, node, stopped.peer_address)), 1)
+        self.assertIn("is still running", refused.stderr)
+
+
+class RevokedAccess(ArchiveCase):
+    def setUp(self):
+        super().setUp()
+        self.old = self.open_cluster(1)
+
+    def user(self, *words, cluster=None):
+        return self.holdfast(cluster or self.old, "user", *words, "-o", "json").stdout
+
+    def add_token(self, name):
+        self.user("set", name, "read", "sell")
+        return json.loads(self.user("token", "add", name).splitlines()[0])["id"]
+
+    def finish(self, archiver, cluster=None):
+        archiver.wait_durable(self.set_mugs(cluster or self.old, 0))
+        archiver.stop()
+
+    def attempt(self, *options, status=0):
+        node = self.new_cluster(1).nodes[0]
+        done = self.restore(self.archive, node, *options, status=status)
+        self.assertEqual(node.data.exists(), status == 0)
+        return done
+
+    def revoked(self, done):
+        return re.findall(r"^revoked +(.*), at ", done.stdout, re.MULTILINE)
+
+    def test_a_restore_before_a_revocation_needs_a_choice(self):
+        misused = self.add_token("till")
+        for name in ("left", "demoted", "promoted", "batched"):
+            self.add_token(name)
+        archiver = self.start_archiver(self.old)
+        point = self.set_mugs(self.old, 5)
+        moment = harness.instant()
+        self.user("token", "remove", "till", misused)
+        self.user("remove", "left")
+        self.user("set", "demoted", "read")
+        batch = WORK.new("batch") / "commands"
+        batch.write_text("user remove batched\n")
+        self.holdfast(self.old, "batch", batch)
+        last_revocation = self.set_mugs(self.old, 4)
+        # None of these takes anything from the restored users.
+        self.user("set", "promoted", "read", "sell", "stock")
+        self.user("token", "remove", "till", self.add_token("till"))
+        self.add_token("visitor")
+        self.user("remove", "visitor")
+        self.finish(archiver)
+
+        expected = [f"token {misused} of user till", "user left", "a role of user demoted", "user batched"]
+        for until in (point, moment):
+            refused = self.attempt("--until", until, status=1)
+            self.assertEqual(self.revoked(refused), expected)
+            self.assertIn("--drop-tokens on", refused.stderr)
+        kept = self.attempt("--until", point, "--drop-tokens", "off")
+        self.assertEqual((self.revoked(kept), facts_of(kept.stdout)["tokens"]), (expected, "5"))
+        dropped, _ = self.restored(self.archive, "--until", point, "--drop-tokens", "on")
+        self.assertNotIn(misused, self.user("list", cluster=dropped))
+        self.assertIn(
+            misused, self.user("list", cluster=self.restored(self.archive, "--until", point, "--drop-tokens", "off")[0])
+        )
+        for options in ((), ("--until", last_revocation), ("--until", point, "--rehearsal", "on")):
+            done = self.attempt(*options)
+            self.assertEqual((self.revoked(done), done.stderr), ([], ""))
+
+    def test_a_revocation_in_a_later_timeline_counts(self):
+        token = self.add_token("till")
+        old_id = status(self.old.leader()).cluster_id
+        self.finish(self.start_archiver(self.old))
+        self.old.stop()
+        new, facts = self.restored(self.archive)
+        archiver = self.start_archiver(new)
+        self.user("token", "remove", "till", token, cluster=new)
+        self.finish(archiver, new)
+        self.assertEqual(self.revoked(self.attempt("--timeline", old_id, status=1)), [f"token {token} of user till"])
+        self.expect(read_archive("abandon", self.archive, facts["new_timeline"]))
+        self.assertEqual(self.revoked(self.attempt()), [])
+
+    def test_an_unreadable_log_gives_a_warning(self):
+        token = self.add_token("till")
+        archiver = self.start_archiver(self.old)
+        point = self.set_mugs(self.old, 5)
+        archiver.wait_durable(point)
+        archiver.stop()
+        earlier = set(self.archive.glob("timelines/*/log/*"))
+        self.user("token", "remove", "till", token)
+        self.finish(self.start_archiver(self.old))
+        for segment in set(self.archive.glob("timelines/*/log/*")) - earlier:
+            segment.write_bytes(b"damaged" * 10)
+        self.assertIn("cannot search all the discarded log", self.attempt("--until", point).stderr)
+
+    def test_the_archive_is_pruned_after_a_rotation(self):
+        def first_base():
+            return timelines(self.archive)[0]["base_backups"][0]["log_index"]
+
+        token = self.add_token("till")
+        archiver = self.start_archiver(self.old, *PRUNING)
+        for _ in range(3):
+            before = first_base()
+
+            def rotate_and_look(before=before):
+                nonlocal token
+                replaced, token = token, self.add_token("till")
+                self.user("token", "remove", "till", replaced)
+                return first_base() > before
+
+            wait_until(rotate_and_look, archiver.log, 60)
+        self.assertNotIn("failed", archiver.log())
+
+
+class Indexes(DefaultCase):
+    def test_a_second_restore_of_a_backup_has_higher_indexes(self):
+        """The second round's backup comes from a cluster that has just been restored."""
+        cluster = self.open_cluster(1)
+        for _ in range(2):
+            backup = self.back_up(cluster)
+            cluster, _ = self.restored(backup)
+            seen = json.loads(self.holdfast(cluster, "stock", "set", "MUG", 1, "-o", "json").stdout)["log_index"]
+            second = self.restore(backup, self.new_cluster(1).nodes[0])
+            self.assertIn(int(facts_of(second.stdout)["start_index"]), range(seen + 1, 10**15))
+
+
+class MissingVolume(RecoveryCase):
+    def test_the_archiver_begins_no_archive_in_a_directory(self):
+        cluster = self.open_cluster(1)
+        mount_point = WORK.new("mount")
+        for destination in (mount_point, mount_point / "holdfast"):
+            refused = self.holdfast(cluster, "archive", destination, status=1)
+            self.assertIn(f"holdfast archive init {destination}", refused.stderr)
+            self.assertEqual(list(mount_point.iterdir()), [])
+
+        archive = mount_point / "holdfast"
+        self.expect(read_archive("init", archive))
+        archiver = Archiver(cluster.endpoints, archive, "--interval", "20ms")
+        self.addCleanup(archiver.stop)
+        archiver.start()
+        archiver.wait_durable(1)
+        archiver.stop()
+        before = timelines(archive)
+        self.assertEqual(
+            json.loads(self.expect(read_archive("init", archive, "-o", "json")).stdout), {"destination": str(archive)}
+        )
+        self.assertEqual(timelines(archive), before)
+
+        # An archive that has lost only its marker still heals itself.
+        (archive / "holdfast-archive").unlink()
+        archiver.start()
+        wait_until((archive / "holdfast-archive").exists, archiver.log, 30)
+        self.assertIn("is not empty", self.expect(read_archive("init", mount_point), 2).stderr)
+
+
+if __name__ == "__main__":
+    harness.main()
