@@ -1,6 +1,7 @@
 /** The cases. Each may return a note. `holdfast` is undefined for plain Medusa. */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
+import { Api } from "./api.mjs";
 import { until } from "./servers.mjs";
 
 /** A row in `gate` stops the commit of an item's new reservations until its verdict is "commit" or "fail". */
@@ -386,5 +387,29 @@ export const LEDGER_CASES = {
     assert.equal(command("compare", "--repair").status, 0);
     await expectLevels(context, product, [2, 1]);
     return found.stdout;
+  },
+
+  async "a copied database sells, but repairs only once it is adopted"(context) {
+    const { api, holdfast } = context;
+    const product = await api.product([5]);
+    const held = () => holdfast.command("stock", "get", product.sku, "--warehouse", "1").stock.reserved;
+    const copy = { DATABASE_URL: await context.copyElsewhere() };
+    const command = (...args) => context.commandWith(copy, ...args);
+    await api.buy(product, 2); // the copy lacks this order
+
+    const refused = command("compare", "--repair");
+    assert.equal(refused.status, 2, refused.stdout);
+    assert.match(refused.stderr, /run holdfast-medusa adopt/);
+    const moved = await context.start(copy);
+    await new Api(moved.url, api.store).buy(product, 1);
+    await until("the worker's error", () => /cannot send pending reservations.* adopt/.test(context.startLog()));
+    assert.equal(held(), 3);
+
+    assert.equal(command("adopt").status, 0);
+    const repaired = command("compare", "--repair");
+    assert.match(repaired.stdout, /^orphan /m);
+    assert.equal(held(), 1);
+    await moved.stop();
+    return refused.stderr.trim();
   },
 };

@@ -85,25 +85,39 @@ async function runMode(mode, postgres, { store, existing }) {
     ...(holdfast && { HOLDFAST_ENDPOINTS: holdfast.endpoints, DEDUCT_AT: deductAt }),
     ...(mode === "plain-shared-locks" && { SHARED_LOCKS: "1" }),
   };
-  const command = (...args) =>
+  const commandWith = (variables, ...args) =>
     spawnSync(join(shop, "node_modules/.bin/holdfast-medusa"), args, {
-      env: { PATH: process.env.PATH, ...environment },
+      env: { PATH: process.env.PATH, ...environment, ...variables },
       encoding: "utf8",
     });
+  const command = (...args) => commandWith({}, ...args);
+  if (holdfast) {
+    command("adopt"); // the database is a copy of the template
+  }
   const imported = holdfast && command("import");
   const servers = await Promise.all([1, 2].map((n) => startMedusa(shop, environment, join(work, `${mode}-${n}.log`))));
   const [api, second] = servers.map(({ url }) => new Api(url, store));
   const sql = (text) => postgres.sql("shop", text);
   const context = {
-    ...{ api, second, sql, holdfast, command, existing, imported, deductAt, shop },
+    ...{ api, second, sql, holdfast, command, commandWith, existing, imported, deductAt, shop },
     killSecond: () => servers[1].stop("SIGKILL"),
     /** Starts another process. */
     start: (variables) => startMedusa(shop, { ...environment, ...variables }, join(work, `${mode}-3.log`)),
     unmigratedUrl() {
       postgres.sql("postgres", "drop database if exists unmigrated with (force)");
       postgres.sql("postgres", "create database unmigrated template template");
-      postgres.sql("unmigrated", "drop table holdfast_parcel");
+      postgres.sql("unmigrated", "drop table holdfast_database");
       return postgres.url("unmigrated");
+    },
+    /** Dumps the database and loads it into another server, under the same name. Returns its URL. */
+    async copyElsewhere() {
+      const directory = join(work, "elsewhere");
+      rmSync(directory, { recursive: true, force: true });
+      mkdirSync(directory);
+      const other = await startPostgres(directory);
+      other.sql("postgres", "create database shop");
+      other.load("shop", postgres.dump("shop"));
+      return other.url("shop");
     },
     startLog: () => readFileSync(join(work, `${mode}-3.log`), "utf8"),
   };

@@ -85,7 +85,10 @@ export async function startPostgres(work) {
     server.check();
     return (await once(spawn(program("pg_isready"), ["-q", "-d", url("postgres")]), "exit"))[0] === 0;
   });
-  return { url, sql };
+  const dump = (database) => execFileSync(program("pg_dump"), ["-d", url(database)], { maxBuffer: 2 ** 30 });
+  const load = (database, input) =>
+    execFileSync(program("psql"), ["-Xq", "-v", "ON_ERROR_STOP=1", url(database)], { input });
+  return { url, sql, dump, load };
 }
 
 export async function startHoldfast(work) {

@@ -1,6 +1,7 @@
 /** The commands of holdfast-medusa. */
 import { parseArgs } from "node:util";
 import { compare, repair, type Difference } from "./stock/compare";
+import { adoptDatabase, checkIdentity } from "./stock/identity";
 import { importShop } from "./stock/import";
 import { assignWarehouse, listWarehouses } from "./stock/links";
 import { relink } from "./stock/relink";
@@ -13,6 +14,8 @@ Commands:
   compare [--repair]         List the differences between Medusa and Holdfast, or repair them.
   link [LOCATION WAREHOUSE]  Choose the warehouse for a stock location that has none yet, or list the links.
   relink ITEM...             Link inventory items to their new SKUs, and move their holds there.
+  adopt                      Record this database as the shop's, after a move. Never run it on a copy that uses
+                             the shop's ledger.
 
 Options:
   --backorder-limit N        The module's option backorderLimit, if you have set it
@@ -72,12 +75,14 @@ function report(differences: Difference[], print: Print): number {
 }
 
 async function runImport(shop: Shop, print: Print): Promise<number> {
+  await checkIdentity(shop.db);
   print(`Inventory levels imported: ${await importShop(shop)}`);
   await printLinks(shop, print);
   return report(await compare(shop), print);
 }
 
 async function runRepair(shop: Shop, print: Print): Promise<number> {
+  await checkIdentity(shop.db);
   const differences = await compare(shop);
   if (report(differences, print) === 0) {
     return 0;
@@ -85,6 +90,11 @@ async function runRepair(shop: Shop, print: Print): Promise<number> {
   await repair(shop, differences);
   print("After the repair:");
   return report(await compare(shop), print);
+}
+
+async function runAdopt(shop: Shop, print: Print): Promise<number> {
+  print(`The shop's database is now ${await adoptDatabase(shop.db)}.`);
+  return 0;
 }
 
 async function printLinks(shop: Shop, print: Print): Promise<number> {
@@ -109,6 +119,7 @@ function link(locationId: string, number: string): Invocation["run"] {
 }
 
 async function runRelink(itemIds: string[], shop: Shop, print: Print): Promise<number> {
+  await checkIdentity(shop.db);
   for (const { itemId, sku, linkedSku, warehouse } of await relink(shop, itemIds)) {
     print(`Item ${itemId} now sells SKU ${sku} in warehouse ${warehouse}. The stock of ${linkedSku} is unchanged.`);
   }
@@ -133,6 +144,7 @@ function choose([command, ...operands]: string[], repairs: boolean): Invocation[
     ["import", runImport],
     ["compare", repairs ? runRepair : async (shop, print) => report(await compare(shop), print)],
     ["link", printLinks],
+    ["adopt", runAdopt],
   ]).get(command);
   if (plain === undefined) {
     throw usage(command === undefined ? "The command is missing" : `Unknown command ${command}`);

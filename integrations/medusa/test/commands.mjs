@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertOk } from "@holdfast/client";
 import { parseCommand } from "../dist/commands.js";
+import { releaseAbandoned } from "../dist/stock/checkouts.js";
 import { PAGE } from "../dist/stock/database.js";
+import { settleDue } from "../dist/stock/settle.js";
 import { at, insert, testShop } from "./fixture.mjs";
 
 const ENVIRONMENT = { HOLDFAST_ENDPOINTS: "127.0.0.1:1" };
@@ -58,6 +60,37 @@ test("import reports what it cannot move as it is", async (context) => {
   await run(shop, "compare", "--repair");
   assert.deepEqual(await shop.stock("OVERSOLD"), [2, 2, 2]);
 });
+
+for (const change of ["database_name = 'production'", "system_identifier = '1'"]) {
+  test(`a database that was copied from ${change} sells, but releases nothing until it is adopted`, async (context) => {
+    const shop = await testShop(context);
+    await shop.addLevel("TEAPOT", 10);
+    await shop.reserve("later", "TEAPOT", 2);
+    await shop.reserve("deleted", "TEAPOT", 3);
+    await shop.commit(["deleted"], "delete from reservation_item where id = 'deleted'");
+    await shop.db.query("delete from reservation_item");
+    await shop.db.query("delete from holdfast_hold where reservation_id = 'later'");
+    await shop.db.query(`update holdfast_database set ${change}`);
+
+    for (const attempt of [
+      () => run(shop, "compare", "--repair"),
+      () => run(shop, "import"),
+      () => run(shop, "relink", "TEAPOT"),
+      () => settleDue(shop),
+      () => releaseAbandoned(shop),
+    ]) {
+      await assert.rejects(attempt, { kind: "setup", message: /run holdfast-medusa adopt/ });
+    }
+    assert.match((await run(shop, "compare")).output, /^moved database: /);
+    await shop.reserve("new", "TEAPOT", 1);
+    assert.deepEqual(await shop.stock("TEAPOT"), [10, 6, 6]);
+
+    assert.equal((await run(shop, "adopt")).status, 0);
+    await settleDue(shop);
+    assert.equal((await run(shop, "compare", "--repair")).status, 0);
+    assert.deepEqual(await shop.stock("TEAPOT"), [10, 1, 1]);
+  });
+}
 
 test("compare reports differences, and repairs them only on request", async (context) => {
   const shop = await testShop(context);

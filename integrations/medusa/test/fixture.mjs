@@ -6,7 +6,14 @@ import { startNode } from "@holdfast/client/testing";
 import { createLevels } from "../dist/stock/levels.js";
 import { findLevels } from "../dist/stock/links.js";
 import { lockReservations, recordChanges } from "../dist/stock/reservations.js";
-import { ADD_FULFILLMENTS, CREATE_TABLES, DROP_FULFILLMENTS, DROP_TABLES } from "../dist/stock/schema.js";
+import {
+  ADD_FULFILLMENTS,
+  ADD_IDENTITY,
+  CREATE_TABLES,
+  DROP_FULFILLMENTS,
+  DROP_IDENTITY,
+  DROP_TABLES,
+} from "../dist/stock/schema.js";
 import { settleReservations } from "../dist/stock/settle.js";
 import { openShop } from "../dist/stock/shop.js";
 
@@ -27,7 +34,7 @@ const MEDUSA_TABLES = {
   order_change: "id text, return_id text",
   order_change_action: "order_change_id text, action text, details jsonb, created_at timestamptz default now()",
 };
-const MIGRATE = [...CREATE_TABLES, ...ADD_FULFILLMENTS];
+const MIGRATE = [...CREATE_TABLES, ...ADD_FULFILLMENTS, ADD_IDENTITY];
 
 const postgres = await PGlite.create();
 for (const [table, columns] of Object.entries(MEDUSA_TABLES)) {
@@ -76,7 +83,7 @@ function hiding(ledger, purged) {
 /** Items are named by their SKU. The locations "berlin" and "hamburg" become warehouses 1 and 2. */
 export async function testShop(context, options = {}) {
   const truncate = `truncate ${Object.keys(MEDUSA_TABLES).join()}`;
-  await postgres.exec([truncate, ...DROP_FULFILLMENTS, DROP_TABLES, ...MIGRATE].join(";"));
+  await postgres.exec([truncate, DROP_IDENTITY, ...DROP_FULFILLMENTS, DROP_TABLES, ...MIGRATE].join(";"));
   const node = await startNode();
   const db = databaseOf(postgres);
   const warnings = [];

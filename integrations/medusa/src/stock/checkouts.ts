@@ -3,6 +3,7 @@
  * compensation runs, and the unpaid order would hold its units forever.
  */
 import { PAGE, type Database } from "./database";
+import { checkIdentity } from "./identity";
 import { lockReservations, recordChanges } from "./reservations";
 import type { Shop } from "./shop";
 
@@ -36,6 +37,7 @@ async function isAbandoned(transaction: Database, reservationId: string): Promis
 
 /** Examines each checkout once, checkoutSeconds after it reserved, and deletes the reservations of abandoned ones. */
 export async function releaseAbandoned(shop: Shop): Promise<void> {
+  await checkIdentity(shop.db);
   for (let more = shop.settings.checkoutSeconds > 0; more;) {
     const due = await shop.db.query<{ id: string }>(
       `select reservation_id as id from holdfast_hold

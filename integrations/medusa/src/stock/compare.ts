@@ -2,6 +2,7 @@
 import { assertOk, VerdictError } from "@holdfast/client";
 import { PAGE, pages } from "./database";
 import { lockHolds, orderPrefix, readOrder, readOrderOf, unitsNeeded } from "./holds";
+import { findMove } from "./identity";
 import { isCurrent, readQuantities, readStocks, refreshCopy } from "./levels";
 import { allLevels, placeOf, type Place } from "./links";
 import { lotsOfParcel } from "./lots";
@@ -12,8 +13,16 @@ import { ACTOR, StockError, type Shop } from "./shop";
 
 export interface Difference {
   kind:
-    "not-imported" | "missing-stock" | "renamed" | "stale-copy" | "reservation" | "hold" | "orphan" | "blocked-sale";
-  /** The id of the inventory level, the reservation, or for an orphan and a blocked sale the Holdfast order. */
+    | "moved"
+    | "not-imported"
+    | "missing-stock"
+    | "renamed"
+    | "stale-copy"
+    | "reservation"
+    | "hold"
+    | "orphan"
+    | "blocked-sale";
+  /** The id of the inventory level, the reservation or the Holdfast order; "database" if that has moved. */
   id: string;
   message: string;
 }
@@ -37,6 +46,13 @@ async function* findBlockedSales({ db, ledger }: Shop, { sku, warehouse }: Place
       const message = `${id} was shipped with the blocked lot ${lots.map(({ lot }) => lot).join(", ")} of SKU ${sku}`;
       yield { kind: "blocked-sale", id: orderId, message };
     }
+  }
+}
+
+async function* compareIdentity({ db }: Shop): AsyncGenerator<Difference> {
+  const message = await findMove(db);
+  if (message !== undefined) {
+    yield { kind: "moved", id: "database", message };
   }
 }
 
@@ -154,6 +170,7 @@ async function collect(...sources: AsyncGenerator<Difference>[]): Promise<Differ
 
 export function compare(shop: Shop): Promise<Difference[]> {
   return collect(
+    compareIdentity(shop),
     compareLevels(shop),
     compareSkus(shop),
     compareReservations(shop),

@@ -95,9 +95,17 @@ export const DROP_FULFILLMENTS = [
   "alter table holdfast_level drop created_version",
 ];
 
+export const CURRENT_DATABASE =
+  "select system_identifier::text, current_database()::text as database_name from pg_control_system()";
+
+// One row. See identity.ts.
+export const ADD_IDENTITY = `create table holdfast_database as ${CURRENT_DATABASE}`;
+
+export const DROP_IDENTITY = "drop table holdfast_database";
+
 /** Throws unless the newest migration has run. */
 export async function checkTables(db: Database): Promise<void> {
-  if ((await db.query("select 1 where to_regclass('holdfast_parcel') is not null")).length === 0) {
+  if ((await db.query("select 1 where to_regclass('holdfast_database') is not null")).length === 0) {
     const problem = "The tables of @holdfast/medusa are missing or out of date";
     throw new StockError("setup", `${problem}. Add the module to medusa-config, and run medusa db:migrate.`);
   }

@@ -13,6 +13,7 @@ import {
   type OrderState,
   type StoredHold,
 } from "./holds";
+import { checkIdentity } from "./identity";
 import { permitBackorders } from "./levels";
 import { IS_PACKED, pendingDeductions, type Deduction } from "./parcels";
 import { restock } from "./restock";
@@ -193,6 +194,7 @@ export async function settleShipments(shop: Shop, itemIds: string[]): Promise<vo
 
 /** Settles the holds that a crash, an outage or a refusal has left. */
 export async function settleDue(shop: Shop, signal?: AbortSignal): Promise<void> {
+  await checkIdentity(shop.db);
   for (let more = true; more;) {
     const holds = await shop.db.query<{ id: string }>(
       "select h.id::text from holdfast_hold h where due_at <= now() order by due_at, h.id limit ?",
