@@ -255,7 +255,7 @@ uint64_t core_next_ms(const struct core *core)
 bool core_read(struct core *core, struct state_read *read)
 {
     uint64_t round;
-    /* A node that was removed from the cluster serves only stale reads. */
+    /* A node that was removed from the cluster cannot confirm a linearizable read. */
     if ((read->consistency != READ_STALE && core->removed_index != 0) ||
         !core_has_usable_state(core) || !reads_add(core->reads, read)) {
         return false;
