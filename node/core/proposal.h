@@ -73,11 +73,11 @@ struct proposal {
 };
 
 /* Returns true if the command asks for stock for a new order, so that an overloaded leader may skip
- * it (waiting.h). A forced DeductNow records a sale that has already happened. */
+ * it (waiting.h). With `force` or occurred_at, it records something that has already happened. */
 static inline bool proposal_is_reservation(const struct ledger_command *command)
 {
-    return command->kind == LEDGER_RESERVE ||
-           (command->kind == LEDGER_DEDUCT_NOW && !command->force);
+    return (command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW) &&
+           !command->force && command->occurred_at_ms == 0;
 }
 
 #endif

@@ -507,6 +507,10 @@ static void test_reserves_and_unforced_sales_are_reservations(void **state)
     sale.order_id = reserve.order_id;
     sale.n_lines = 1;
     sale.lines = lines;
+    Holdfast__V1__ReserveRequest paid = reserve;
+    paid.confirm = paid.force = true;
+    Google__Protobuf__Timestamp occurred_at = GOOGLE__PROTOBUF__TIMESTAMP__INIT;
+    occurred_at.seconds = 1700000000;
     for (int atomic = 0; atomic < 2; atomic++) {
         Holdfast__V1__Command command = HOLDFAST__V1__COMMAND__INIT;
         command.command_case = HOLDFAST__V1__COMMAND__COMMAND_RESERVE;
@@ -517,6 +521,13 @@ static void test_reserves_and_unforced_sales_are_reservations(void **state)
         sale.force = false;
         assert_true(has_reservation(&command, atomic));
         sale.force = true;
+        assert_false(has_reservation(&command, atomic));
+        sale.force = false;
+        sale.occurred_at = &occurred_at;
+        assert_false(has_reservation(&command, atomic));
+        sale.occurred_at = NULL;
+        command.command_case = HOLDFAST__V1__COMMAND__COMMAND_RESERVE;
+        command.reserve = &paid;
         assert_false(has_reservation(&command, atomic));
     }
 }
