@@ -50,6 +50,7 @@ rpc_server_sources = files(
   'server/call_answer.c',
   'server/call_ending.c',
   'server/call_intake.c',
+  'server/call_policy.c',
   'server/call_registry.c',
   'server/call_request.c',
   'server/call_times.c',
@@ -64,6 +65,8 @@ rpc_server_sources = files(
   'server/server_session.c',
   'server/server_stream.c',
   'server/server_tls.c',
+  'server/shedder.c',
+  'server/socket_times.c',
   'server/stream_task.c')
 rpc_server_lib = static_library('rpc_server', rpc_server_sources,
   c_args: rpc_args,

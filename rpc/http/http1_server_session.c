@@ -27,6 +27,7 @@
 #include "http1_server_state.h"
 #include "protocols/web_protocol.h"
 #include "server/call_intake.h"
+#include "server/call_policy.h"
 #include "server/call_request.h"
 
 /* The callback result that stops the parser permanently. */
@@ -376,11 +377,11 @@ void http1_server_next_request(struct http1_server_session *session)
     }
 }
 
-/* Handles a client that has stopped sending (a TCP half-close). The first invocation only
- * records the half-close. Later invocations send "100 Continue" to a client that awaits a
- * response, to check that the client is still there. If the client has closed completely, that
- * write causes a TCP error. Clients must tolerate this interim response even if they did not ask
- * for it (RFC 9110, section 15.2). */
+/* Handles a client that has stopped sending (a TCP half-close). The first invocation records
+ * the half-close, and drops the call of a client that has left (rpc/call_policy.h). Later
+ * invocations send "100 Continue" to a client that awaits a response, to check that the client is
+ * still there. If the client has closed completely, that write causes a TCP error. Clients must
+ * tolerate this interim response even if they did not ask for it (RFC 9110, section 15.2). */
 static void half_close(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);
@@ -390,6 +391,8 @@ static void half_close(struct server_session *base)
         bool has_work = session->is_paused || is_answered || session->pending.len != 0;
         if (!has_work) {
             session->discards_input = true;
+        } else if (!is_answered && session->call != NULL && session->pending.len == 0) {
+            call_policy_end_input(session->call);
         }
     } else if (session->is_paused && !is_answered && !session->is_http10) {
         http1_server_send_continue(session);

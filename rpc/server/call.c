@@ -19,6 +19,7 @@
 
 #include "call_ending.h"
 #include "call_intake.h"
+#include "call_policy.h"
 #include "protocols/grpc_protocol.h"
 #include "server_stream.h"
 
@@ -157,6 +158,9 @@ static void release(struct rpc_call *call)
     struct call_registry *registry = call->registry;
     if (call->trace != NULL) {
         registry->call_tracer.end(registry->hook_context, call->trace);
+    }
+    if (call->shedder != NULL) { /* it never reached its handler */
+        call_policy_count_outcome(call, RPC_UNAVAILABLE);
     }
     if (call->is_stream) {
         server_stream_free(call->stream);
@@ -355,6 +359,9 @@ bool call_become_stream(struct rpc_call *call, struct call_refusal *why)
 void call_report_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply)
 {
     const struct call_registry *registry = call->registry;
+    if (call->shedder != NULL) {
+        call_policy_count_outcome(call, status);
+    }
     /* Report only calls of methods in the server's method table. Requests for unknown paths, pages
      * and built-in methods are not reported. */
     bool is_counted = call->target != NULL && call->target->method.handler != NULL &&
@@ -405,7 +412,9 @@ void call_abandon(struct rpc_call *call)
                         bytes_of(NULL, 0));
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
     unlink_from_session(call);
-    call_notify_cancelled(call);
+    if (call->policy != RPC_POLICY_ESSENTIAL || deadline_passed) {
+        call_notify_cancelled(call);
+    }
 }
 
 /* ---- timeouts ---- */

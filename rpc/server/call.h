@@ -26,6 +26,7 @@
 #include "http/header_list.h"
 #include "protocols/call_protocol.h"
 #include "protocols/grpc_framing.h"
+#include "rpc/call_policy.h"
 #include "rpc/server.h"
 #include "server_session.h"
 
@@ -63,6 +64,11 @@ struct rpc_call {
     struct deadline_entry deadline;
     uint64_t deadline_ms; /* UINT64_MAX if there is no deadline */
     uint64_t received_ms; /* when request data last arrived */
+
+    enum rpc_call_policy policy;
+    uint64_t arrived_ms;     /* when the request reached this machine; 0 until that is needed */
+    uint64_t left_ms;        /* when an HTTP/1.1 caller left; 0 if it has not */
+    struct shedder *shedder; /* counts the call as in flight; may be NULL */
 
     struct {
         bool is_post;

@@ -9,6 +9,7 @@
 #include "pool_work.h"
 #include "protocols/route.h"
 #include "rpc/server.h"
+#include "shedder.h"
 
 struct metrics_text;
 struct stream_task;
@@ -70,6 +71,8 @@ struct call_registry {
     struct rpc_server_stats stats;
     struct denied_calls denied_commands;
     struct denied_calls denied_reads; /* including pages and unknown paths */
+    uint64_t calls_shed;
+    uint64_t calls_abandoned; /* dropped because their HTTP/1.1 caller had left */
     struct rpc_call *free_calls;
     size_t free_count;
     size_t references;              /* one for the owner and one for each call in use */
@@ -81,6 +84,7 @@ struct call_registry {
     void (*run_in_pool)(void *context, struct pool_work *work);
     void *pool_context;
     bool stopping; /* shutting down: no new streams are accepted */
+    struct shedder shedders[SHEDDERS];
 };
 
 struct call_registry *call_registry_new(const struct rpc_server_config *config,

@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "call_intake.h"
+#include "call_policy.h"
 #include "protocols/grpc_protocol.h"
 #include "protocols/web_request.h"
 #include "server_stream.h"
@@ -400,6 +401,10 @@ bool call_take_body(struct rpc_call *call, struct bytes data)
 void call_end_request(struct rpc_call *call)
 {
     struct call_refusal why;
+    if (call->target->method.is_sheddable_json != NULL && !call_policy_check_json(call, &why)) {
+        call_refuse_request(call, &why);
+        return;
+    }
     switch (call->protocol->complete(call, &why)) {
     case CALL_STEP_DONE:
         call_handle(call);

@@ -68,6 +68,16 @@ static void set_keepalive(struct server_connection *connection)
     (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &user_timeout_ms, sizeof user_timeout_ms);
 }
 
+static void read_times(void *owner, struct socket_times *times)
+{
+    struct server_connection *connection = owner;
+    uv_os_fd_t fd;
+    if (uv_fileno((uv_handle_t *)&connection->tcp, &fd) == 0) {
+        /* The loop's cached time lags in a long iteration. */
+        socket_times_read(fd, uv_hrtime() / 1000000, times);
+    }
+}
+
 static void open_session(struct server_connection *connection, bool is_http2)
 {
     struct call_registry *registry = connection->shared->registry;
@@ -75,6 +85,7 @@ static void open_session(struct server_connection *connection, bool is_http2)
         is_http2 ? http2_server_session_new(registry, server_connection_wake, connection)
                  : http1_server_session_new(registry, server_connection_wake, connection);
     store_client_address(&connection->tcp, connection->session);
+    connection->session->read_times = read_times;
     connection->session->uses_tls = connection->tls != NULL;
     connection->session->subject = server_tls_subject(connection);
     connection->session->tls = server_tls_session(connection);

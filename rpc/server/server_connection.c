@@ -13,7 +13,7 @@
  * (protocol_detection.c).
  *
  * OPEN: requests are served. An HTTP/1.1 client may half-close after its last request, and still
- * gets its responses.
+ * gets its responses. For the exception, see rpc/call_policy.h.
  *
  * LINGERING: all output is sent and our side is shut down. Further input is read and discarded.
  * Closing a socket with unread input would reset it, which can destroy data that the client has not
@@ -264,6 +264,10 @@ static void on_deferred(struct deferred_item *item)
         return;
     }
     assert(connection->state == CONNECTION_OPEN);
+    if (connection->session->is_dropped) {
+        server_connection_close(connection, NULL);
+        return;
+    }
     if (connection->session->has_input) {
         process_buffered_input(connection);
     }
@@ -342,6 +346,7 @@ static void on_eof(struct server_connection *connection)
     }
     connection->reading = false; /* libuv stops reading at EOF */
     connection->is_half_closed = true;
+    connection->shared->registry->now_ms = server_connection_now_ms(connection);
     server_session_half_close(session);
 }
 

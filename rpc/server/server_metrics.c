@@ -38,6 +38,14 @@ void call_registry_write_metrics(const struct call_registry *registry, struct me
                    "Calls rejected for lack of capacity. Excludes callers' own limits and "
                    "oversized requests.",
                    stats->calls_overloaded);
+    metric_counter(
+        text, "holdfast_calls_shed_total",
+        "Reservations over HTTP/1.1 refused because their caller's calls were timing out.",
+        registry->calls_shed);
+    metric_counter(
+        text, "holdfast_calls_abandoned_total",
+        "Reservations and stock updates given up because their HTTP/1.1 caller had left.",
+        registry->calls_abandoned);
     metric_begin(text, METRIC_COUNTER, "holdfast_calls_denied_total",
                  "Commands and reads denied for lack of valid credentials or of a permission. "
                  "Excludes streams that had already started.");

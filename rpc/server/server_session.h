@@ -19,6 +19,7 @@
 #include "base/bytes.h"
 #include "base/error.h"
 #include "http/header_list.h"
+#include "socket_times.h"
 
 struct call_registry;
 struct rpc_call;
@@ -108,6 +109,7 @@ struct server_session {
     /* Called whenever the session may have output or may have finished. It is called often, so
      * repeated calls must be cheap. */
     void (*wake)(void *owner);
+    void (*read_times)(void *owner, struct socket_times *times); /* may be NULL */
     void *owner;
     char origin[48];         /* the client's IP address, without the port */
     bool uses_tls;           /* the connection uses TLS */
@@ -124,6 +126,8 @@ struct server_session {
     bool frees_buffers;
     bool has_unsent_replies; /* replies were left unsent after the last flush */
     bool disconnected;
+    bool
+        is_dropped; /* the client has left: the owner must close the connection, and send nothing */
     bool in_callback;        /* `receive` or `gather` is running; neither may be re-entered */
     bool failed;             /* the owner must close the connection; `fault` has the reason */
     bool has_protocol_error; /* a protocol error is being sent; `protocol_error` has its text */

@@ -58,6 +58,9 @@ struct rpc_method {
     int (*http_status)(struct bytes reply);
     /* If set, http_status applies only to the requests for which this returns true. */
     bool (*has_http_status)(struct bytes request);
+    /* Optional. Returns true if a JSON request is certain to get RPC_POLICY_SHEDDABLE
+     * (call_policy.h). An overloaded server then refuses it without converting it. */
+    bool (*is_sheddable_json)(struct bytes json);
     const char *not_null; /* a field that JSON may omit, but must not set to null; may be NULL */
     void *context;        /* passed to the handler; NULL selects the server's context */
 };
