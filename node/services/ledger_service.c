@@ -8,7 +8,7 @@
  * A call fails immediately with:
  * - INVALID_ARGUMENT if the request is malformed
  * - FAILED_PRECONDITION if the command needs a later ledger version, or the ledger is read-only
- * - RESOURCE_EXHAUSTED if the queue is full
+ * - RESOURCE_EXHAUSTED if the queue is full, or the call is shed (rpc/call_policy.h)
  * - UNAVAILABLE if no leader is known, the leader has only just been elected, or a forwarded call
  *   reached a node that cannot answer it
  *
@@ -23,6 +23,7 @@
 #include "handlers.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "requests/call_limits.h"
+#include "requests/command_policy.h"
 #include "requests/message_check.h"
 #include "requests/pending_call.h"
 #include "requests/read_only.h"
@@ -230,10 +231,14 @@ static bool handle_commands(void *context, struct rpc_call *call, struct bytes m
 void ledger_service_command(void *context, struct rpc_call *call, struct bytes message)
 {
     struct ledger_service *service = context;
-    if (!handle_commands(service, call, message, &service->requests->checks)) {
-        slow_check_start(service->requests, call,
-                         service_method_of(service->methods, call)->command, message,
-                         handle_commands, service);
+    enum ledger_command_kind kind = service_method_of(service->methods, call)->command;
+    struct rpc_denial refusal;
+    /* Over HTTP/2, a caller cancels its call explicitly, and a timeout costs no connection. */
+    if (rpc_call_uses_http1(call) &&
+        !rpc_call_set_policy(call, command_policy(kind, message), &refusal)) {
+        rpc_call_fail(call, refusal.status, "%s", refusal.why.text);
+    } else if (!handle_commands(service, call, message, &service->requests->checks)) {
+        slow_check_start(service->requests, call, kind, message, handle_commands, service);
     }
 }
 

@@ -14,6 +14,7 @@
 #include "holdfast/v1/cluster.pb-c.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "log_service.h"
+#include "requests/command_policy.h"
 #include "tables/table_service.h"
 #include "watch/watch.h"
 #include "wire_fields.h"
@@ -75,6 +76,9 @@ static void describe_ledger(const ProtobufCMessageDescriptor *request, struct se
     info->command = command_of(request);
     info->query = query_of(request);
     out->reads = info->query != NULL;
+    if (info->command == LEDGER_RESERVE || info->command == LEDGER_DEDUCT_NOW) {
+        out->is_sheddable_json = command_policy_is_sheddable_json;
+    }
     if (info->command != 0 || request == &holdfast__v1__execute_request__descriptor) {
         out->handler = ledger_service_command;
     } else if (info->query != NULL) {
