@@ -70,7 +70,8 @@ char *job_text(struct job *job, const char *format, ...) __attribute__((format(p
 /* ---- calling the ledger ---- */
 
 /* Sends the command, and calls `answer` with its one result. A repeated order command is first
- * resolved (order_repeats.h). If the command cannot be submitted, the job fails instead. */
+ * resolved (order_repeats.h). If the command cannot be submitted, the job fails instead.
+ * Call it only on the event-loop thread. */
 void job_send(struct job *job, const hf_request *request, job_answer answer);
 /* For a non-blocking handler or an `answer` callback that has to block. Calls `next` in the thread
  * pool, as a blocking handler, with the same results or NULL. The caller must not use the job

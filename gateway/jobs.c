@@ -30,6 +30,7 @@
 #include "message_strings.h"
 #include "operation_log.h"
 #include "order_repeats.h"
+#include "rpc/call_policy.h"
 #include "traces.h"
 
 /* A node answers a read with max_age from its own state. After this long, try another node. */
@@ -68,6 +69,7 @@ struct job {
     hf_result *second_result;                  /* of a payment that was sent again */
     job_answer next_step;                      /* the callback that was passed to job_continue */
     bool is_blocking;                          /* the job runs in the thread pool */
+    _Atomic bool is_abandoned; /* the caller has left, so its command must not be retried */
     unsigned restarts;
     bool may_restart; /* this attempt is linearizable, and the next may fall back */
     uv_work_t blocking;
@@ -500,6 +502,40 @@ bool job_apply_occurred_at(struct job *job, hf_request *request)
     return false;
 }
 
+/* A late reservation or sale takes stock for nobody, and a late SetStock overwrites a newer one.
+ * Payments, releases, adjustments and reports of the past are right whenever they arrive. */
+static enum rpc_call_policy policy_of(const hf_request *request)
+{
+    if (request->force || request->occurred_at_ms != 0 || request->as_of_ms != 0) {
+        return RPC_POLICY_ESSENTIAL;
+    }
+    if (request->command.kind == HF_RESERVE || request->command.kind == HF_DEDUCT_NOW) {
+        return RPC_POLICY_SHEDDABLE;
+    }
+    return request->command.kind == HF_SET_STOCK ? RPC_POLICY_DROPPABLE : RPC_POLICY_NONE;
+}
+
+static void on_caller_left(void *context, struct rpc_call *call)
+{
+    (void)call;
+    ((struct job *)context)->is_abandoned = true;
+}
+
+/* Fails the job and returns false if its caller has left, or if it is shed. */
+static bool apply_policy(struct job *job, const hf_request *request)
+{
+    enum rpc_call_policy policy = policy_of(request);
+    struct rpc_denial refusal;
+    if (!rpc_call_set_policy(job->call, policy, &refusal)) {
+        job_fail(job, refusal.status, "%s", refusal.why.text);
+        return false;
+    }
+    if (policy >= RPC_POLICY_DROPPABLE) {
+        rpc_call_set_cancelled(job->call, on_caller_left, job);
+    }
+    return true;
+}
+
 void job_send(struct job *job, const hf_request *request, job_answer answer)
 {
     hf_request copy = *request;
@@ -510,14 +546,16 @@ void job_send(struct job *job, const hf_request *request, job_answer answer)
     if (job->trace_parent[0] != '\0') {
         copy.command.trace_id = job->trace_parent;
     }
-    if (refuse_empty_skus(job, command) || !job_apply_occurred_at(job, &copy)) {
+    if (refuse_empty_skus(job, command) || !job_apply_occurred_at(job, &copy) ||
+        !apply_policy(job, &copy)) {
         return;
     }
     job->answer = answer;
     job->request = copy;
     job->request.command.lines = NULL;
     job->request.command.line_count = 0;
-    int refusal = hf_submit_requests(job->client, &copy, 1, job_options(job), on_results, job);
+    int refusal = client_submit_abandonable(job->client, &copy, job_options(job),
+                                            &job->is_abandoned, on_results, job);
     if (refusal != 0) {
         job_refuse(job, (hf_verdict)refusal, hf_last_error());
     }

@@ -89,7 +89,8 @@ struct call {
     size_t held_bytes; /* the request's initial size, as counted in the client's request_bytes */
     uint64_t deadline_ms;
     uint32_t attempt_timeout_ms;
-    bool allows_long_attempts; /* see long_attempts.h */
+    bool allows_long_attempts;        /* see long_attempts.h */
+    const _Atomic bool *is_abandoned; /* see client_submit_abandonable; may be NULL */
 
     /* The attempts so far. */
     struct dispatch *dispatch;
@@ -115,6 +116,11 @@ struct call {
 struct call *call_new(const struct reply_shape *shape, void *object);
 /* Frees the call, but not its reply object. */
 void call_free(struct call *call);
+
+static inline bool call_is_abandoned(const struct call *call)
+{
+    return call->is_abandoned != NULL && *call->is_abandoned;
+}
 
 /* Moves the call to a new state. Asserts that the transition is allowed. */
 void call_enter(struct call *call, enum call_state state);

@@ -12,6 +12,7 @@
 
 #include "base/hash.h"
 #include "base/limits.h"
+#include "client/private.h"
 
 /* The initial arena size for a result: enough for a typical message, request id and stock level. */
 #define RESULT_ARENA_BYTES 640
@@ -29,9 +30,9 @@ static void describe_for_split(struct call *call, const struct given_commands *g
     const hf_request *request = given->requests;
     const hf_command *command = request != NULL ? &request->command : given->commands;
     assert(command != NULL); /* it has been encoded */
-    bool is_forced = request != NULL && request->force;
+    bool is_report = request != NULL && (request->force || request->occurred_at_ms != 0);
     call->is_reservation =
-        command->kind == HF_RESERVE || (command->kind == HF_DEDUCT_NOW && !is_forced);
+        (command->kind == HF_RESERVE || command->kind == HF_DEDUCT_NOW) && !is_report;
     call->order_hashes[0] = order_hash(command->order_id);
     call->order_hashes[1] = order_hash(request != NULL ? request->replaces : NULL);
 }
@@ -114,7 +115,8 @@ static hf_verdict execute(hf_client *client, const struct given_commands *given,
 }
 
 static int submit(hf_client *client, const struct given_commands *given,
-                  const hf_call_options *options, hf_results_callback callback, void *user)
+                  const hf_call_options *options, const _Atomic bool *is_abandoned,
+                  hf_results_callback callback, void *user)
 {
     struct request request;
     const char *path = NULL;
@@ -122,6 +124,7 @@ static int submit(hf_client *client, const struct given_commands *given,
                       arena_bytes_for(given->count))) {
         path = encode_batch(&request, given);
     }
+    request.call->is_abandoned = is_abandoned;
     return request_submit(&request, path, options,
                           (struct program_callback){.on_results = callback, .user = user});
 }
@@ -169,14 +172,22 @@ int hf_submit(hf_client *client, const hf_command *commands, size_t count,
               const hf_call_options *options, hf_results_callback callback, void *user)
 {
     return submit(client, &(struct given_commands){.commands = commands, .count = count}, options,
-                  callback, user);
+                  NULL, callback, user);
 }
 
 int hf_submit_requests(hf_client *client, const hf_request *requests, size_t count,
                        const hf_call_options *options, hf_results_callback callback, void *user)
 {
     return submit(client, &(struct given_commands){.requests = requests, .count = count}, options,
-                  callback, user);
+                  NULL, callback, user);
+}
+
+int client_submit_abandonable(hf_client *client, const hf_request *request,
+                              const hf_call_options *options, const _Atomic bool *is_abandoned,
+                              hf_results_callback callback, void *user)
+{
+    return submit(client, &(struct given_commands){.requests = request, .count = 1}, options,
+                  is_abandoned, callback, user);
 }
 
 /* ---- shortcuts ---- */

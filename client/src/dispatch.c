@@ -381,6 +381,8 @@ static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callba
 {
     struct attempt_request request = new_request(index, done, call);
     begin_attempt(call, &request, now_ms);
+    request.first = call;
+    request.count = 1;
     request.path = call->path;
     request.message = buffer_bytes(&call->request);
     send_request(call, request);
@@ -478,6 +480,8 @@ static void send_together(struct call *first, size_t index, uint64_t now_ms, boo
         begin_attempt(call, &request, now_ms);
     }
     struct buffer message = {0};
+    request.first = first;
+    request.count = call_batch->count;
     request.path = gather_encode(first, &message);
     request.message = buffer_bytes(&message);
     send_request(first, request);
@@ -561,13 +565,15 @@ static void attempt(struct call *call)
 {
     struct dispatch *dispatch = call->dispatch;
     uint64_t now_ms = uv_now(dispatch->loop);
-    if (now_ms >= call->deadline_ms) { /* the loop reached this call too late */
+    bool is_late = now_ms >= call->deadline_ms; /* the loop reached this call too late */
+    if (is_late || call_is_abandoned(call)) {
         const struct attempt_end last = {
             .class = call->attempts > 0 ? call->last_class : ATTEMPT_NOT_EXECUTED,
             .ran_out_of_time = true,
         };
         end_after_attempt(call, last, "not sent",
-                          "the deadline passed before the attempt was sent");
+                          is_late ? "the deadline passed before the attempt was sent"
+                                  : "the caller has left");
         return;
     }
     struct gather *gather = &dispatch->gathers[call->gathered_as];

@@ -14,6 +14,8 @@ struct long_attempt {
     TAILQ_ENTRY(long_attempt) link;
     struct long_attempts *attempts;
     struct rpc_request *request;
+    const struct call *first;
+    size_t count;
     size_t endpoint;
     uint64_t began_ms;
     uint32_t timeout_ms;
@@ -133,6 +135,17 @@ static void give_up(const struct long_attempt *attempt)
     rpc_client_expire(attempt->request);
 }
 
+static bool is_abandoned(const struct long_attempt *attempt)
+{
+    const struct call *call = attempt->first;
+    for (size_t i = 0; i < attempt->count; i++, call = call->next) {
+        if (!call_is_abandoned(call)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void scan(uv_timer_t *timer)
 {
     struct long_attempts *attempts = timer->data;
@@ -141,6 +154,8 @@ static void scan(uv_timer_t *timer)
         next = TAILQ_NEXT(at, link); /* ending an attempt removes no other one */
         if (has_been_silent(at, at->timeout_ms)) {
             give_up(at);
+        } else if (is_abandoned(at)) {
+            rpc_client_expire(at->request);
         } else if (has_been_silent(at, at->timeout_ms / 2)) {
             check_health(at);
         }
@@ -166,6 +181,8 @@ void long_attempts_send(struct long_attempts *attempts, const struct attempt_req
     struct long_attempt *attempt = memory_alloc(sizeof *attempt);
     *attempt = (struct long_attempt){
         .attempts = attempts,
+        .first = request->first,
+        .count = request->count,
         .endpoint = request->endpoint,
         .began_ms = now_ms(attempts),
         .timeout_ms = request->timeout_ms,

@@ -9,6 +9,9 @@
  * had the same leader since the attempt began. Otherwise it may have forwarded the call to a hung
  * former leader.
  *
+ * An attempt is also cancelled once all of its calls are abandoned, so that the leader drops it
+ * from its queue.
+ *
  * Used only on the loop thread.
  */
 #ifndef CLIENT_LONG_ATTEMPTS_H
@@ -16,6 +19,7 @@
 
 #include <sys/queue.h>
 
+#include "client_call.h"
 #include "hints.h"
 
 struct long_attempts {
@@ -27,6 +31,8 @@ struct long_attempts {
 };
 
 struct attempt_request {
+    const struct call *first; /* the `count` calls that it carries, linked by `next` */
+    size_t count;
     size_t endpoint;
     const char *path;
     struct bytes message;

@@ -16,6 +16,13 @@ void client_separate_reservations(hf_client *client);
  * attempt timeout (long_attempts.h). The same conditions apply. */
 void client_allow_long_attempts(hf_client *client);
 
+/* Like hf_submit_requests, for one request that its caller may abandon. Once another thread has set
+ * *is_abandoned, the call is not retried. Its long attempt is cancelled too, if the other calls of
+ * its batch are abandoned as well. The flag must stay valid until `callback` runs. */
+int client_submit_abandonable(hf_client *client, const hf_request *request,
+                              const hf_call_options *options, const _Atomic bool *is_abandoned,
+                              hf_results_callback callback, void *user);
+
 /* The asynchronous form of hf_get_order; see hf_submit. */
 int client_submit_get_order(hf_client *client, const char *order_id, const hf_call_options *options,
                             void (*callback)(void *user, hf_order *order), void *user);
