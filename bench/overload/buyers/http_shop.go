@@ -10,18 +10,29 @@ import (
 	"time"
 )
 
-// httpShop sends JSON over HTTP/1.1 to one node, without retries. A call that times out closes its connection.
-type httpShop struct{ client *http.Client }
+// An httpAPI has the paths and field names of a node or of a gateway.
+type httpAPI struct{ reserve, deduct, order, lines, sku string }
 
-func openHTTP() shop {
-	return httpShop{&http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096, DisableCompression: true}}}
+var (
+	ledgerJSON  = httpAPI{ledgerAPI.reserve, ledgerAPI.deduct, "order_id", "lines", "sku"}
+	gatewayJSON = httpAPI{gatewayAPI.reserve, gatewayAPI.deduct, "lock_key", "items", "product_id"}
+)
+
+// httpShop sends JSON over HTTP/1.1 to one server, without retries. A call that times out closes its connection.
+type httpShop struct {
+	api    httpAPI
+	client *http.Client
 }
 
-func (s httpShop) call(method, order, fields string, timeout time.Duration) error {
+func openHTTP(api httpAPI) shop {
+	return httpShop{api, &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096, DisableCompression: true}}}
+}
+
+func (s httpShop) call(path, order, fields string, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	body := strings.NewReader(`{"order_id":"` + order + `"` + fields + "}")
-	request, err := http.NewRequestWithContext(ctx, "POST", "http://"+*targets+"/holdfast.v1.Ledger/"+method, body)
+	body := strings.NewReader(`{"` + s.api.order + `":"` + order + `"` + fields + "}")
+	request, err := http.NewRequestWithContext(ctx, "POST", "http://"+*targets+path, body)
 	must(err)
 	request.Header.Set("Content-Type", "application/json")
 	if *httpMargin >= 0 {
@@ -36,7 +47,9 @@ func (s httpShop) call(method, order, fields string, timeout time.Duration) erro
 	switch {
 	case err != nil || response.StatusCode == http.StatusOK:
 		return err
-	case response.StatusCode == http.StatusTooManyRequests || response.StatusCode >= http.StatusInternalServerError:
+	case response.StatusCode == http.StatusTooManyRequests:
+		return errShed
+	case response.StatusCode >= http.StatusInternalServerError:
 		return fmt.Errorf("%s: %s", response.Status, reply)
 	}
 	return fmt.Errorf("%w: %s", errRefused, reply)
@@ -45,12 +58,12 @@ func (s httpShop) call(method, order, fields string, timeout time.Duration) erro
 func (s httpShop) prepare(lines []line) reservation {
 	items := make([]string, len(lines))
 	for i, each := range lines {
-		items[i] = fmt.Sprintf(`{"sku":"%d","quantity":%d}`, each.Product, each.Quantity)
+		items[i] = fmt.Sprintf(`{"%s":"%d","quantity":%d}`, s.api.sku, each.Product, each.Quantity)
 	}
-	fields := `,"lines":[` + strings.Join(items, ",") + "]"
-	return func(order string, timeout time.Duration) error { return s.call("Reserve", order, fields, timeout) }
+	fields := `,"` + s.api.lines + `":[` + strings.Join(items, ",") + "]"
+	return func(order string, timeout time.Duration) error { return s.call(s.api.reserve, order, fields, timeout) }
 }
 
 func (s httpShop) deduct(order string, timeout time.Duration) error {
-	return s.call("Deduct", order, "", timeout)
+	return s.call(s.api.deduct, order, "", timeout)
 }

@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"math"
 	"math/rand"
 	"os"
 	"runtime/debug"
@@ -29,8 +30,8 @@ const (
 
 var (
 	endpoints  = flag.String("endpoints", "", "addresses of the nodes")
-	targets    = flag.String("targets", "", "addresses that the clients grpc, gateway and http call")
-	clientKind = flag.String("client", "go", "go, c, grpc, gateway or http")
+	targets    = flag.String("targets", "", "addresses that the clients without a library call")
+	clientKind = flag.String("client", "go", "go, c, grpc, gateway, http or http-gateway")
 	file       = flag.String("orders", "", "JSON file with a list of lines for each order")
 	load       = flag.Float64("load", 1, "offered load, relative to capacity")
 	deadline   = flag.Duration("deadline", time.Second, "timeout of each call")
@@ -44,6 +45,9 @@ var (
 
 // errRefused is a refusal by the ledger. It ends the run, because there is stock for every order.
 var errRefused = errors.New("refused")
+
+// errShed is a server's promise that it has not executed the call.
+var errShed = errors.New("shed")
 
 type line struct{ Product, Quantity int }
 
@@ -115,22 +119,26 @@ func measureCapacity(orders []reservation, minimum int) float64 {
 	return float64(count.Load()) / time.Since(start).Seconds()
 }
 
-// countHolds looks up every order of the sale. An answered order that is missing ends the run.
-func countHolds(answered []bool) (all, unanswered int64) {
+// countHolds looks up every order of the sale, and counts those of its second half. An answered order that is missing
+// ends the run, and so does a shed order that exists.
+func countHolds(outcomes []error) (all, unanswered int64) {
 	client := openGo(tokenOf("buyer")).client
 	closedLoop(func(i int) bool {
-		if i >= len(answered) {
+		if i >= len(outcomes) {
 			return false
 		}
 		reply, err := client.GetOrder(context.Background(), &holdfastv1.GetOrderRequest{OrderId: fmt.Sprint("sale-", i)})
 		must(err)
-		if reply.Order != nil {
+		switch exists := reply.Order != nil; {
+		case !exists && outcomes[i] == nil:
+			log.Fatalf("order sale-%d was acknowledged, but does not exist", i)
+		case exists && errors.Is(outcomes[i], errShed):
+			log.Fatalf("order sale-%d was shed, but exists", i)
+		case exists && i >= len(outcomes)/2:
 			atomic.AddInt64(&all, 1)
-			if !answered[i] {
+			if outcomes[i] != nil {
 				atomic.AddInt64(&unanswered, 1)
 			}
-		} else if answered[i] {
-			log.Fatalf("order sale-%d was acknowledged, but does not exist", i)
 		}
 		return true
 	})
@@ -157,9 +165,11 @@ func open(user string) shop {
 	case "gateway":
 		return openGRPC(gatewayAPI, tokenOf(user))
 	case "http":
-		return openHTTP()
+		return openHTTP(ledgerJSON)
+	case "http-gateway":
+		return openHTTP(gatewayJSON)
 	}
-	log.Fatalf("unknown client %q; use go, c, grpc, gateway or http", *clientKind)
+	log.Fatalf("unknown client %q; use go, c, grpc, gateway, http or http-gateway", *clientKind)
 	return nil
 }
 
@@ -194,24 +204,25 @@ func main() {
 			}
 		})
 	}()
-	answered := make([]bool, 1+int(*load*capacity*duration.Seconds()))
+	outcomes := make([]error, 1+int(*load*capacity*duration.Seconds()))
 	start := time.Now()
-	delay := openLoop(len(answered), func(i int) {
+	delay := openLoop(len(outcomes), func(i int) {
 		defer reserving.Add(-1)
 		if count := reserving.Add(1); *inFlight != 0 && count > *inFlight {
+			outcomes[i] = errShed
 			return
 		}
-		answered[i] = isAnswered(orders[i%len(orders)](fmt.Sprint("sale-", i), timeout()))
-		if at := time.Since(start); answered[i] && at >= *duration/2 && at < *duration {
+		outcomes[i] = orders[i%len(orders)](fmt.Sprint("sale-", i), timeout())
+		if at := time.Since(start); isAnswered(outcomes[i]) && at >= *duration/2 && at < *duration {
 			finalSuccesses.Add(1)
 		}
 	})
 	<-paying
-	holds, unanswered := countHolds(answered)
+	holds, unanswered := countHolds(outcomes)
 	must(json.NewEncoder(os.Stdout).Encode(map[string]float64{
 		"capacity":         capacity,
 		"successes":        float64(finalSuccesses.Load()) / (duration.Seconds() / 2) / capacity,
-		"unanswered_holds": float64(unanswered) / float64(holds),
+		"unanswered_holds": float64(unanswered) / math.Max(float64(holds), 1),
 		"payments":         float64(paid.Load()) / float64(payments),
 		"delay_ms":         delay.Seconds() * 1000,
 	}))
