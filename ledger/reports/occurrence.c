@@ -27,7 +27,7 @@ static void begin_pass(struct occurrence *occurrence, int64_t since_ms)
     occurrence->earlier = (struct level_change){0};
     occurrence->sum = (struct level_change){0};
     occurrence->count = 0;
-    occurrence->observation_count = 0;
+    occurrence->observations.count = 0;
     occurrence->has_rows = false;
     occurrence->has_opening = false;
 }
@@ -129,13 +129,7 @@ static void keep_change(struct occurrence *occurrence, const struct level_change
 static int64_t add_observation(struct occurrence *occurrence, const struct history_record *row)
 {
     int64_t time_ms = history_occurred_ms(row);
-    uint32_t count = occurrence->observation_count;
-    if (count == 0 || time_ms > occurrence->observations[count - 1]) {
-        occurrence->observations =
-            array_grow(occurrence->observations, &occurrence->observation_capacity, count + 1,
-                       sizeof *occurrence->observations);
-        occurrence->observations[occurrence->observation_count++] = time_ms;
-    }
+    observation_times_add(&occurrence->observations, time_ms);
     /* The observation that created the stock level gives its opening balance. */
     if (!occurrence->has_rows && row->time_ms == occurrence->stock->created_ms) {
         occurrence->has_opening = true;
@@ -154,22 +148,13 @@ static int64_t add_observation(struct occurrence *occurrence, const struct histo
 static int64_t correction_ms(const struct occurrence *occurrence, const struct history_record *row)
 {
     int64_t movement_ms = history_occurred_ms(row);
-    uint32_t low = 0;
-    uint32_t high = occurrence->observation_count;
+    const struct observation_times *observations = &occurrence->observations;
     if (movement_ms >= row->time_ms) {
         return row->time_ms;
     }
-    /* Binary search for the first observation at or after the movement. */
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (occurrence->observations[middle] < movement_ms) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    if (low < occurrence->observation_count) {
-        return low == 0 && occurrence->has_opening ? BEFORE_ALL_MS : occurrence->observations[low];
+    uint32_t at = observation_times_find(observations, movement_ms);
+    if (at < observations->count) {
+        return at == 0 && occurrence->has_opening ? BEFORE_ALL_MS : observations->items[at];
     }
     /* The history has no observation after the movement. There may still have been one, because
      * an observation that corrects nothing writes no row. The stock record has the time of the
@@ -240,5 +225,5 @@ struct level_state occurrence_replay(struct occurrence *occurrence, interval_vis
 void occurrence_free(struct occurrence *occurrence)
 {
     free(occurrence->changes);
-    free(occurrence->observations);
+    free(occurrence->observations.items);
 }

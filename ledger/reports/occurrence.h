@@ -20,6 +20,7 @@
 
 #include "base/planted.h"
 #include "ledger/record.h"
+#include "reports/observation_times.h"
 
 /* The quantities of a stock level that reports follow over time. */
 struct level_state {
@@ -57,11 +58,9 @@ struct occurrence {
     struct level_change *changes;
     uint32_t count;
     uint32_t capacity;
-    int64_t *observations; /* the times of the observations, ascending */
-    uint32_t observation_count;
-    uint32_t observation_capacity;
+    struct observation_times observations;
     bool has_rows;
-    bool has_opening; /* observations[0] created the stock level */
+    bool has_opening; /* the first observation created the stock level */
 };
 
 /* Returns the time at which the row's change occurred, which defaults to the time of booking. */

@@ -1,16 +1,17 @@
 /*
  * report.c - builds a report: determines the period, runs a scan, and ranks the results.
  */
+#include <assert.h>
 #include <float.h>
 #include <stdlib.h>
 
 #include "reports/abc.h"
 #include "reports/forecast.h"
+#include "reports/period.h"
 #include "reports/result.h"
 #include "reports/scan.h"
 #include "reports/warehouse_totals.h"
 
-enum { DEFAULT_DAYS = 30, DEFAULT_REORDER_WEEKS = 26 };
 enum { MAX_WORK_BYTES = 1 << 30 };
 
 struct builder {
@@ -69,6 +70,8 @@ static bool rank_row(enum report_kind kind, const struct report_figures *figures
     case REPORT_STOCK:
         *rank = 0;
         return figures->on_hand > 0;
+    case REPORT_MOVEMENTS:
+        break;
     case REPORT_ACCURACY:
         *rank = (double)(figures->counted_lines - figures->exact_lines);
         return true;
@@ -203,49 +206,17 @@ static bool classify(struct builder *builder)
 
 /* ---- the period ---- */
 
-static bool read_cursor(struct builder *builder)
+static bool resolve_period(struct builder *builder)
 {
     struct report_cursor cursor;
-    if (!report_cursor_read(builder->request, &cursor)) {
-        return error_refuse(
-            builder->scan.error, ERROR_ARGUMENT,
-            "invalid page token for this report; omit it to start from the first page");
+    if (!report_resolve_period(builder->request, &cursor, builder->scan.error)) {
+        return false;
     }
     builder->report->since_ms = cursor.since_ms;
     builder->report->until_ms = cursor.until_ms;
     builder->scan.booked_until_ms = cursor.booked_until_ms;
     builder->result->rows.after = cursor.after;
     return true;
-}
-
-static bool resolve_period(struct builder *builder)
-{
-    const struct report_request *request = builder->request;
-    struct report *report = builder->report;
-    int64_t default_period_ms = request->kind == REPORT_REORDER
-                                    ? DEFAULT_REORDER_WEEKS * REPORT_WEEK_MS
-                                    : DEFAULT_DAYS * SETTING_DAY_MS;
-    bool ends_now = request->until_ms == 0 || request->until_ms > request->now_ms;
-    /* until_ms is exclusive, so a period that includes now_ms ends at now_ms + 1. */
-    report->until_ms = ends_now ? request->now_ms + 1 : request->until_ms;
-    if (request->since_ms != 0) {
-        report->since_ms = request->since_ms;
-    } else if (report->until_ms > default_period_ms) {
-        report->since_ms = report->until_ms - default_period_ms;
-    } else {
-        report->since_ms = 0;
-    }
-    if (request->cursor.len > 0 && !read_cursor(builder)) {
-        return false;
-    }
-    if (report->since_ms >= report->until_ms) {
-        return error_refuse(builder->scan.error, ERROR_ARGUMENT,
-                            "the period is empty: since must be earlier than until, and than now");
-    }
-    return report->until_ms - report->since_ms <= LIMIT_REPORT_DAYS * SETTING_DAY_MS ||
-           error_refuse(builder->scan.error, ERROR_ARGUMENT,
-                        "the period is longer than %d days; choose a later start",
-                        LIMIT_REPORT_DAYS);
 }
 
 /* Limits the scan to the part of the period that has not been purged, so that averages and rates
@@ -290,6 +261,7 @@ struct report_result *report_compute(struct ledger *ledger, const struct report_
                                      const struct ledger_yield_hook *yield_hook,
                                      struct error *error)
 {
+    assert(request->kind != REPORT_MOVEMENTS);
     struct report_result *result = report_result_new(request);
     struct report *report = &result->summary;
     result->is_named_in_cursors = ledger_version(ledger) >= LEDGER_VERSION_REPORT_RESULTS;
@@ -303,7 +275,6 @@ struct report_result *report_compute(struct ledger *ledger, const struct report_
                  .warehouse = request->warehouse,
                  .sku_prefix = request->sku_prefix,
                  .by_occurred = report->by_occurred,
-                 .booked_until_ms = report->by_occurred ? request->now_ms + 1 : 0,
                  .work_bytes = has_work_limit ? request->work_bytes : MAX_WORK_BYTES,
                  .visit = visit,
                  .context = &builder,

@@ -4,100 +4,25 @@
  */
 #include "reports/result.h"
 
-#include <math.h>
 #include <stdlib.h>
 
 #include "base/codec.h"
+#include "reports/period.h"
 
-/* The first byte of a report's cursor. */
-enum { REPORT_CURSOR = 'r' };
 enum { LOW_STOCK_ROWS = 20 };
-
-/*
- * Returns true if the report dates each change by the time when it occurred. Otherwise the report
- * uses the time when the change was booked in the ledger.
- */
-static bool is_by_occurred(const struct report_request *request)
-{
-    return request->by_occurred || request->kind == REPORT_REORDER ||
-           request->kind == REPORT_ACCURACY;
-}
-
-static uint32_t page_rows(const struct report_request *request)
-{
-    return request->max_rows != 0 ? request->max_rows : DEFAULT_PAGE_ROWS;
-}
-
-/*
- * Encodes in one byte what determines the order of the rows: the report's kind, the sort direction,
- * and is_by_occurred.
- */
-static uint8_t sort_code(const struct report_request *request)
-{
-    return (uint8_t)(128 * is_by_occurred(request) + 2 * (int)request->kind + request->ascending);
-}
-
-static void write_real(struct buffer *out, double value)
-{
-    uint64_t bits;
-    memcpy(&bits, &value, sizeof bits);
-    write_u64(out, bits);
-}
 
 /* Encodes the request's "selection": the fields, other than the period, that determine the rows. A
  * cached result is reused only for an equal selection. The warehouse and the SKU prefix must be
  * included, because otherwise a user could receive cached rows that the user may not read. */
 static void write_selection(struct buffer *out, const struct report_request *request)
 {
-    write_u8(out, sort_code(request));
+    write_u8(out, report_sort_code(request));
     write_u32(out, request->warehouse);
     write_bytes16(out, request->sku_prefix);
     write_u8(out, (uint8_t)request->abc_class);
     write_i64(out, request->lead_time_ms);
-    write_real(out, request->service_level);
+    buffer_append(out, &request->service_level, sizeof request->service_level);
     write_u8(out, request->keep_safety_stock);
-}
-
-/* ---- cursors ---- */
-
-static void write_cursor(struct buffer *out, const struct report_result *result,
-                         const struct report_request *request, const struct report_key *last)
-{
-    write_u8(out, REPORT_CURSOR);
-    write_u8(out, sort_code(request));
-    write_i64(out, result->summary.since_ms);
-    write_i64(out, result->summary.until_ms);
-    write_real(out, last->rank);
-    write_u32(out, last->warehouse);
-    write_bytes16(out, report_key_id(last));
-    if (is_by_occurred(request)) {
-        write_i64(out, result->booked_until_ms);
-    }
-    if (result->is_named_in_cursors) {
-        write_u64(out, result->summary.log_index);
-    }
-}
-
-bool report_cursor_read(const struct report_request *request, struct report_cursor *cursor)
-{
-    struct report_key *after = &cursor->after;
-    struct reader in = reader_of(request->cursor);
-    bool matches_request = read_u8(&in) == REPORT_CURSOR && read_u8(&in) == sort_code(request);
-    cursor->since_ms = read_i64(&in);
-    cursor->until_ms = read_i64(&in);
-    uint64_t rank_bits = read_u64(&in);
-    memcpy(&after->rank, &rank_bits, sizeof rank_bits);
-    after->warehouse = read_u32(&in);
-    struct bytes id = read_bytes16(&in);
-    cursor->booked_until_ms = is_by_occurred(request) ? read_i64(&in) : 0;
-    cursor->log_index = reader_left(&in) > 0 ? read_u64(&in) : UINT64_MAX;
-    if (!matches_request || !reader_finished(&in) || id.len == 0 || id.len > LIMIT_ID_BYTES ||
-        !isfinite(after->rank) || cursor->since_ms < 0 || cursor->until_ms > LIMIT_DUE_MS) {
-        return false;
-    }
-    after->id_len = (uint8_t)id.len;
-    memcpy(after->id, id.data, id.len);
-    return true;
 }
 
 /* ---- pages ---- */
@@ -144,7 +69,7 @@ bool report_result_has_page(const struct report_result *result,
     uint32_t first;
     return result->warehouse == request->warehouse && has_same_times(result, request) &&
            has_same_selection(result, request) && find_page(result, request, &first) &&
-           (!result->rows.is_truncated || result->rows.count - first >= page_rows(request));
+           (!result->rows.is_truncated || result->rows.count - first >= report_page_rows(request));
 }
 
 static void *copy_of(const void *items, size_t bytes)
@@ -166,14 +91,20 @@ void report_result_page(const struct report_result *result, const struct report_
     warehouses->count = request->cursor.len == 0 ? warehouses->count : 0;
     warehouses->items = copy_of(warehouses->items, warehouses->count * sizeof *warehouses->items);
     struct report_rows *page = &report->page;
-    *page = ranking_rows(&result->rows, first, page_rows(request));
+    *page = ranking_rows(&result->rows, first, report_page_rows(request));
     for (uint32_t i = 0; i < page->count && result->abc.is_classified; i++) {
         struct report_row *row = &page->items[i];
         row->abc_class = abc_class_of(&result->abc, report_net_sold(&row->figures));
     }
     if (result->rows.is_truncated || first + page->count < result->rows.count) {
         assert(page->count > 0);
-        write_cursor(&report->next_cursor, result, request, &page->items[page->count - 1].key);
+        const struct report_cursor cursor = {
+            .log_index = result->is_named_in_cursors ? report->log_index : UINT64_MAX,
+            .since_ms = report->since_ms,
+            .until_ms = report->until_ms,
+            .booked_until_ms = result->booked_until_ms,
+            .after = page->items[page->count - 1].key};
+        report_cursor_write(&report->next_cursor, request, &cursor);
     }
 }
 
@@ -185,8 +116,8 @@ struct report_result *report_result_new(const struct report_request *request)
     *result = (struct report_result){
         .requested_since_ms = request->since_ms,
         .requested_until_ms = request->until_ms,
-        .summary = {.log_index = request->log_index, .by_occurred = is_by_occurred(request)},
-        .rows.min_rows = page_rows(request),
+        .summary = {.log_index = request->log_index, .by_occurred = report_is_by_occurred(request)},
+        .rows.min_rows = report_page_rows(request),
         .low_stock.min_rows = LOW_STOCK_ROWS,
         .warehouse = request->warehouse,
     };

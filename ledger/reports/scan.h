@@ -8,6 +8,7 @@
 #include "ledger/report.h"
 
 struct demand;
+struct signed_history;
 
 /* The maximum size of a set of records that must be in memory all at once. A scan normally saves
  * memory by making several passes, but three sets cannot be divided among passes:
@@ -34,6 +35,7 @@ struct report_scan {
     struct ledger *ledger;
     uint32_t warehouse; /* 0 for all warehouses */
     struct bytes sku_prefix;
+    struct stock_key after; /* unless its SKU is empty, only later stock levels are visited */
     int64_t since_ms;
     int64_t until_ms;
     /* If by_occurred is set, a change is dated by when it occurred, instead of when the ledger
@@ -46,6 +48,9 @@ struct report_scan {
     struct report_day *days;
     int64_t days_since_ms;
     struct demand *demand;
+    /* If set, this sums each stock level's rows, and `visit` gets no figures. It has its own time
+     * basis, so by_occurred must be false. */
+    struct signed_history *movements;
     int64_t due_ms;  /* the cutoff for scanned.incoming_due; 0 if that figure is not needed */
     bool reads_lots; /* for days of cover and reorder advice */
     /* Called for each result. It must not call the ledger. */
@@ -55,6 +60,7 @@ struct report_scan {
     struct error *error;
     size_t work_bytes; /* memory budget of the scan; see struct report_request */
     uint64_t records;  /* records read so far */
+    bool is_stopped;   /* `visit` sets this to end the scan of stock levels */
     bool failed;
 };
 

@@ -15,6 +15,8 @@
  * period. The scan then reads each level's history to its end. It finds the intervals by replaying
  * the changes in the order in which they occurred (occurrence.h). A history that does not fit in
  * memory is read in several passes.
+ *
+ * For the movement report, signed_history.h takes the rows instead.
  */
 #include <stdlib.h>
 
@@ -26,8 +28,10 @@
 #include "queries/level_walk.h"
 #include "reports/demand.h"
 #include "reports/expiring.h"
+#include "reports/history_rewind.h"
 #include "reports/occurrence.h"
 #include "reports/scan.h"
+#include "reports/signed_history.h"
 
 enum {
     BATCH_LEVELS = 1024,
@@ -63,6 +67,8 @@ struct level_scan {
     struct report_scan *scan;
     int64_t first_ms;     /* rows that were booked earlier are not needed */
     uint64_t first_index; /* entries before this log index precede first_ms */
+    uint64_t level_index; /* first_index, unless levels[at] needs earlier rows */
+    int64_t rewind_ms;    /* if not 0, levels[at] needs another pass that begins before this time */
     struct batch_level *levels;
     uint32_t count;
     uint32_t at;       /* the level whose history is being read */
@@ -90,6 +96,7 @@ static void begin_level(struct level_scan *walk)
     const struct batch_level *level = &walk->levels[walk->at];
     walk->on_hand_integral = 0;
     walk->is_rereading = false;
+    walk->level_index = walk->first_index;
     walk->current = (struct scanned){.id = level->sku,
                                      .warehouse = level->warehouse,
                                      .stock = &level->stock,
@@ -101,6 +108,20 @@ static void begin_level(struct level_scan *walk)
     }
     if (walk->scan->demand != NULL) {
         demand_begin(walk->scan->demand, walk->occurrence.max_changes);
+    }
+    if (walk->scan->movements != NULL) {
+        signed_history_begin(walk->scan->movements, &level->stock, walk->first_ms);
+    }
+}
+
+/* Reports the current level to the visitor and moves to the next level. */
+static void visit_level(struct level_scan *walk)
+{
+    const struct report_scan *scan = walk->scan;
+    scan->visit(scan->context, &walk->current);
+    walk->at = scan->is_stopped ? walk->count : walk->at + 1;
+    if (walk->at < walk->count) {
+        begin_level(walk);
     }
 }
 
@@ -168,8 +189,7 @@ static void add_row(struct level_scan *walk, const struct history_record *row, i
     }
 }
 
-/* Reports the current level to the visitor and moves to the next level. `last` is the level's state
- * at the end of the period. */
+/* Completes the figures of the current level. `last` is its state at the end of the period. */
 static void end_level(struct level_scan *walk, struct level_state last)
 {
     const struct report_scan *scan = walk->scan;
@@ -198,10 +218,7 @@ static void end_level(struct level_scan *walk, struct level_state last)
     figures->sold_out_levels = !stock->retired && stock_available_if_enabled(stock) == 0;
     figures->low_levels = stock_is_low(stock) && figures->sold_out_levels == 0;
     figures->shortfall_levels = stock->observed.shortfall > 0;
-    scan->visit(scan->context, &walk->current);
-    if (++walk->at < walk->count) {
-        begin_level(walk);
-    }
+    visit_level(walk);
 }
 
 /* Replays the rows that were read. Then ends the level, or sets wants_seek for another pass. */
@@ -222,10 +239,39 @@ static void end_pass(struct level_scan *walk)
     }
 }
 
+/* Ends the level, or sets wants_seek for another pass. */
+static void end_movements(struct level_scan *walk)
+{
+    int64_t wanted_ms;
+    if (signed_history_end(walk->scan->movements, &wanted_ms)) {
+        visit_level(walk);
+    } else {
+        walk->rewind_ms = larger(wanted_ms, 1);
+        walk->wants_seek = true;
+    }
+}
+
+/* Prepares another pass over the level. A third pass reads all its rows, so that it is the last. */
+static void rewind_movements(struct level_scan *walk)
+{
+    const struct batch_level *level = &walk->levels[walk->at];
+    struct history_start start = {0};
+    if (!walk->is_rereading) {
+        start = report_rewind_history(walk->scan, STOCK_KEY_OF(level),
+                                      (struct history_start){walk->first_index, walk->rewind_ms});
+    }
+    signed_history_begin(walk->scan->movements, &level->stock, start.time_ms);
+    walk->level_index = start.index;
+    walk->rewind_ms = 0;
+    walk->is_rereading = true;
+}
+
 static void end_level_without_later_rows(struct level_scan *walk)
 {
     const struct stock_record *stock = walk->current.stock;
-    if (walk->scan->by_occurred) {
+    if (walk->scan->movements != NULL) {
+        end_movements(walk);
+    } else if (walk->scan->by_occurred) {
         end_pass(walk);
     } else {
         end_level(walk, (struct level_state){stock->on_hand, stock_sellable(stock),
@@ -253,7 +299,7 @@ static void add_by_occurrence(struct level_scan *walk, const struct history_reco
         return;
     }
     occurrence_add(&walk->occurrence, row);
-    report_scan_limit(scan, walk->occurrence.observation_count, "observations of one stock level");
+    report_scan_limit(scan, walk->occurrence.observations.count, "observations of one stock level");
     if (!walk->is_rereading && time_ms >= scan->since_ms && time_ms < scan->until_ms) {
         add_row(walk, row, time_ms);
     }
@@ -263,7 +309,32 @@ static void add_by_occurrence(struct level_scan *walk, const struct history_reco
     }
 }
 
+static void add_movement(struct level_scan *walk, const struct history_record *row)
+{
+    struct report_scan *scan = walk->scan;
+    report_scan_limit(scan, scan->movements->observations.count, "observations of one stock level");
+    if (!signed_history_add(scan->movements, row)) {
+        end_movements(walk);
+    }
+}
+
 /* ---- the history of a batch ---- */
+
+/* Decodes the row's texts only if they are needed. The demand needs the order id. */
+static bool decode_row(const struct report_scan *scan, struct bytes value,
+                       struct history_record *row)
+{
+    const struct time_record *times = &scan->ledger->times;
+    if (scan->demand == NULL) {
+        if (!stored_history_decode_numbers(times, value, row, scan->error)) {
+            return false;
+        }
+        if (scan->movements == NULL || !signed_history_needs_texts(row->op)) {
+            return true;
+        }
+    }
+    return stored_history_decode(times, value, row, scan->error);
+}
 
 /* Returns how many unneeded rows to read before seeking to this level's rows instead. The scan
  * seeks sooner if it expects many unneeded rows. The level's version counts its changes of on_hand,
@@ -309,22 +380,20 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     if (walk->at == walk->count || walk->wants_seek || !report_scan_step(scan)) {
         return false;
     }
-    if (order > 0 || index < walk->first_index) {
+    if (order > 0 || index < walk->level_index) {
         /* The row is not needed. After a run of such rows, stop the scan, so that the next one
          * seeks past the rest. */
         walk->wants_seek = ++walk->skipped >= rows_before_seek(&walk->levels[walk->at]);
         return !walk->wants_seek;
     }
     walk->skipped = 0;
-    /* Only the demand needs a text, the order id. */
-    const struct time_record *times = &scan->ledger->times;
-    if (!report_scan_check(scan,
-                           scan->demand != NULL
-                               ? stored_history_decode(times, value, &row, scan->error)
-                               : stored_history_decode_numbers(times, value, &row, scan->error))) {
+    if (!report_scan_check(scan, decode_row(scan, value, &row))) {
         return false;
     }
-    if (row.time_ms >= walk->first_ms) {
+    if (scan->movements != NULL) {
+        row.index = index;
+        add_movement(walk, &row);
+    } else if (row.time_ms >= walk->first_ms) {
         (scan->by_occurred ? add_by_occurrence : add_by_booking)(walk, &row);
     }
     return !scan->failed;
@@ -340,7 +409,7 @@ static void read_history(struct level_scan *walk)
     const struct batch_level *last = &walk->levels[walk->count - 1];
     struct ledger_key from;
     struct ledger_key to;
-    ledger_history_start(scan->ledger, &from, STOCK_KEY_OF(first), walk->first_index, 0);
+    ledger_history_start(scan->ledger, &from, STOCK_KEY_OF(first), walk->level_index, 0);
     ledger_key_history_end(&to, STOCK_KEY_OF(last));
     walk->skipped = 0;
     walk->wants_seek = false;
@@ -443,8 +512,10 @@ static void scan_batch(struct level_scan *walk)
     walk->at = 0;
     begin_level(walk);
     while (!scan->failed && walk->at < walk->count) {
-        /* If the level last changed before the period, its history is not needed. */
-        if (walk->current.stock->updated_ms < scan->since_ms && !walk->is_rereading) {
+        if (walk->rewind_ms != 0) {
+            rewind_movements(walk);
+        } else if (walk->current.stock->updated_ms < scan->since_ms && !walk->is_rereading) {
+            /* The level last changed before the period, so its history is not needed. */
             end_level_without_later_rows(walk);
         } else {
             read_history(walk);
@@ -503,13 +574,16 @@ bool report_scan_levels(struct report_scan *scan)
                                       .max_work = UINT64_MAX,
                                       .yield_hook = scan->yield_hook,
                                       .error = scan->error};
+    if (scan->after.sku.len != 0) {
+        ledger_key_stock(&walk.source.last, scan->after);
+    }
     do {
         walk.count = 0;
         report_scan_check(scan, level_walk_run(&walk.source, copy_level, &walk));
         if (!scan->failed && walk.count > 0) {
             scan_batch(&walk);
         }
-    } while (!scan->failed && walk.count == BATCH_LEVELS);
+    } while (!scan->failed && !scan->is_stopped && walk.count == BATCH_LEVELS);
     free(walk.levels);
     occurrence_free(&walk.occurrence);
     return !scan->failed;

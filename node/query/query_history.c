@@ -278,7 +278,7 @@ static bool list_keys(struct query_run *run, const Holdfast__V1__ListPastStockRe
     return listed;
 }
 
-static bool refuse_purged(const struct query_run *run, int64_t until_ms)
+bool query_refuse_purged(const struct query_run *run, int64_t until_ms)
 {
     char text[32] = "";
     /* The message reports the first whole second after the purged period. */
@@ -301,7 +301,7 @@ bool query_run_list_past_stock(struct query_run *run, const void *decoded)
     int64_t incomplete_ms = ledger_incomplete_until_ms(run->ledger, true, at_ms);
     /* If the history for at_ms has been purged, incomplete_ms is the end of the purged period. */
     if (incomplete_ms != 0) {
-        return refuse_purged(run, incomplete_ms);
+        return query_refuse_purged(run, incomplete_ms);
     }
     bool listed = request->n_keys > 0
                       ? list_keys(run, request, at_ms)

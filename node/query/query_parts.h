@@ -87,6 +87,8 @@ bool query_encode_limits(const Holdfast__V1__CheckStockRequest *request, struct 
 /* Refuses an availability read that exceeds LIMIT_AVAILABILITY_LOOKUPS. */
 bool query_check_lookups(size_t skus, size_t warehouses, struct error *error);
 
+/* Refuses a read that needs the history up to until_ms, which was purged. Returns false. */
+bool query_refuse_purged(const struct query_run *run, int64_t until_ms);
 /* Returns `time` in milliseconds, or 0 if it is NULL. query_check must have validated it. */
 int64_t query_time_ms(const Google__Protobuf__Timestamp *time);
 

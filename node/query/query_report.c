@@ -6,12 +6,13 @@
 #include <assert.h>
 
 #include "ledger/item.h"
+#include "ledger/movement_report.h"
 #include "page_token.h"
 #include "query_parts.h"
 #include "requests/reply.h"
 #include "requests/reply_parts.h"
 
-_Static_assert((int)REPORT_STOCK == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_STOCK,
+_Static_assert((int)REPORT_MOVEMENTS == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_MOVEMENTS,
                "the kinds must match the API's");
 
 static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t *ms,
@@ -32,7 +33,24 @@ static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t 
 bool query_report_is_summary(const Holdfast__V1__GetReportRequest *request)
 {
     return request->max_age != NULL && request->max_rows <= LIMIT_SUMMARY_ROWS &&
-           request->page_token[0] == '\0';
+           request->page_token[0] == '\0' && (int)request->kind != REPORT_MOVEMENTS;
+}
+
+static bool check_movement_options(const Holdfast__V1__GetReportRequest *request,
+                                   struct error *error)
+{
+    if ((int)request->kind != REPORT_MOVEMENTS) {
+        return !request->totals_only ||
+               error_set(error, "totals_only applies only to the movement report");
+    }
+    if (request->ascending) {
+        return error_set(error, "the movement report has no ranking; omit ascending");
+    }
+    if (request->max_age != NULL && request->consistency == HOLDFAST__V1__CONSISTENCY__STALE) {
+        return error_set(error, "the movement report cannot be STALE and have max_age; omit one");
+    }
+    return !request->totals_only || request->page_token[0] == '\0' ||
+           error_set(error, "totals_only has no pages; omit page_token");
 }
 
 static bool check_max_age(const Holdfast__V1__GetReportRequest *request, struct error *error)
@@ -54,7 +72,7 @@ bool query_check_get_report(const void *decoded, struct error *error)
      * as set, and is refused below. */
     bool has_service_level = !(request->service_level >= 0 && request->service_level <= 0);
     int64_t lead_time_ms;
-    if (kind < REPORT_BEST_SELLERS || kind > REPORT_STOCK) {
+    if (kind < REPORT_BEST_SELLERS || kind > REPORT_MOVEMENTS) {
         return error_set(error, "kind %d is not a report that this node knows", kind);
     }
     if (request->max_rows < 0 || request->max_rows > LIMIT_REPORT_ROWS) {
@@ -80,7 +98,7 @@ bool query_check_get_report(const void *decoded, struct error *error)
     }
     return page_token_check(request->page_token, error) &&
            read_lead_time(request->lead_time, &lead_time_ms, error) &&
-           check_max_age(request, error);
+           check_movement_options(request, error) && check_max_age(request, error);
 }
 
 /* ---- rows ---- */
@@ -253,6 +271,102 @@ static bool reply_report(struct query_run *run, const struct report_request *req
     return true;
 }
 
+/* ---- the movement report ---- */
+
+static Holdfast__V1__ReportRow *reply_movements(struct arena *arena, uint32_t warehouse,
+                                                const struct movement_summary *summary)
+{
+    Holdfast__V1__ReportRow *row = NEW_MESSAGE(arena, report_row);
+    Holdfast__V1__MovementSummary *message = NEW_MESSAGE(arena, movement_summary);
+    message->opening = summary->opening;
+#define X(name) message->name = summary->changes[CAUSE_##name];
+    MOVEMENT_CAUSES(X)
+#undef X
+    message->closing = summary->closing;
+    message->estimated_levels = summary->estimated_levels;
+    message->n_reasons = summary->reason_count;
+    message->reasons =
+        must_alloc(arena, (summary->reason_count + 1) * sizeof(Holdfast__V1__ReasonUnits *));
+    for (uint32_t i = 0; i < summary->reason_count; i++) {
+        Holdfast__V1__ReasonUnits *units = NEW_MESSAGE(arena, reason_units);
+        units->reason = copy_text(arena, buffer_bytes(&summary->reasons[i].reason));
+        units->added = summary->reasons[i].added;
+        units->removed = summary->reasons[i].removed;
+        message->reasons[i] = units;
+    }
+    row->warehouse = warehouse;
+    row->movements = message;
+    return row;
+}
+
+static bool reply_movement_rows(struct query_run *run, const struct movement_report *report,
+                                Holdfast__V1__GetReportResponse *response)
+{
+    response->n_rows = report->count;
+    response->rows =
+        must_alloc(run->arena, (report->count + 1) * sizeof(Holdfast__V1__ReportRow *));
+    for (uint32_t i = 0; i < report->count; i++) {
+        const struct movement_row *row = &report->rows[i];
+        const struct bytes sku = report_key_id(&row->key);
+        Holdfast__V1__ReportRow *message =
+            reply_movements(run->arena, row->key.warehouse, &row->summary);
+        struct item_record item;
+        bool has_item;
+        response->rows[i] = message;
+        if (i > 0 && bytes_equal(sku, report_key_id(&report->rows[i - 1].key))) {
+            message->sku = response->rows[i - 1]->sku;
+            message->name = response->rows[i - 1]->name;
+            continue;
+        }
+        if (!ledger_get_item(run->ledger, sku, &item, &has_item, run->error)) {
+            return false;
+        }
+        message->sku = copy_text(run->arena, sku);
+        if (has_item) {
+            message->name = copy_text(run->arena, item.name);
+        }
+    }
+    return true;
+}
+
+static bool reply_movement_report(struct query_run *run, const struct report_request *request,
+                                  const struct movement_report *report)
+{
+    Holdfast__V1__GetReportResponse response = HOLDFAST__V1__GET_REPORT_RESPONSE__INIT;
+    if (!reply_movement_rows(run, report, &response)) {
+        return false;
+    }
+    if (report->next_cursor.len > 0) {
+        response.next_page_token =
+            page_token_encode(run->arena, buffer_bytes(&report->next_cursor));
+    }
+    if (request->totals_only) {
+        response.totals = reply_movements(run->arena, request->warehouse, &report->totals);
+        response.row_count = report->row_count;
+    }
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    response.since = timestamp(run->arena, report->since_ms);
+    response.until = timestamp(run->arena, report->until_ms);
+    response.by_occurred = request->by_occurred;
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+static bool run_movement_report(struct query_run *run, const struct report_request *request)
+{
+    struct movement_report report;
+    bool ok = ledger_report_movements(run->ledger, request, run->breaks, &report, run->error) &&
+              reply_movement_report(run, request, &report);
+    if (report.purged_until_ms != 0) {
+        query_refuse_purged(run, report.purged_until_ms);
+    }
+    movement_report_free(&report);
+    return ok;
+}
+
+/* ---- the request ---- */
+
 int64_t query_duration_ms(const Google__Protobuf__Duration *duration)
 {
     int64_t ms = 0;
@@ -280,6 +394,7 @@ struct report_request query_report_request(const Holdfast__V1__GetReportRequest 
         .lead_time_ms = query_duration_ms(message->lead_time),
         .service_level = message->service_level,
         .keep_safety_stock = message->keep_safety_stock,
+        .totals_only = message->totals_only,
         .by_occurred = message->by_occurred,
     };
 }
@@ -290,8 +405,11 @@ bool query_run_get_report(struct query_run *run, const void *decoded)
     struct report_source *source = run->report != NULL ? run->report : &unshared;
     struct report_request request = query_report_request(decoded, run->arena);
     const struct report_result *result = source->cached;
+    request.now_ms = run->now_ms;
+    if (request.kind == REPORT_MOVEMENTS) {
+        return run_movement_report(run, &request);
+    }
     if (result == NULL) {
-        request.now_ms = run->now_ms;
         request.log_index = run->applied_index;
         request.row_bytes = source->row_bytes;
         request.work_bytes = source->work_bytes;

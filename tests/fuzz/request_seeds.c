@@ -80,6 +80,8 @@ static void add_reads(struct buffer *out)
         {&holdfast__v1__list_users_request__descriptor, "{}"},
         {&holdfast__v1__sum_history_request__descriptor, "{\"sku\":\"A\"}"},
         {&holdfast__v1__get_report_request__descriptor,
+         "{\"kind\":\"REPORT_KIND_MOVEMENTS\",\"by_occurred\":true,\"max_rows\":1}"},
+        {&holdfast__v1__get_report_request__descriptor,
          "{\"kind\":\"REPORT_KIND_REORDER\",\"lead_time\":\"86400s\",\"max_rows\":1}"},
         {&holdfast__v1__list_past_stock_request__descriptor, "{\"at\":\"2025-12-23T14:30:00Z\"}"},
     };

@@ -98,6 +98,21 @@ class Scopes(AccessCase):
         second = self.root("GetReport", **request)
         self.assertEqual(([row.warehouse for row in second.rows], second.log_index), ([2], first.log_index))
 
+    def test_the_movement_report_has_only_the_stock_levels_of_the_scope(self) -> None:
+        self.root("SetStock", sku=self.sku + "-more", on_hand=1)
+        self.root("AdjustStock", sku=self.sku, warehouse=2, change=-1, reason="THEFT")
+        request = {"kind": "REPORT_KIND_MOVEMENTS", "sku_prefix": self.sku}
+        token = self.root("GetReport", **request, max_rows=1).next_page_token
+        clerk = self.user("read@1", sku_prefix=self.sku)
+        for fields in ({}, {"warehouse": 2}, {"warehouse": 1, "sku_prefix": ""}):
+            for more in ({}, {"page_token": token}, {"totals_only": True}):
+                self.assert_denied(clerk, "GetReport", **request | fields | more)
+        self.assert_denied(self.user("availability"), "GetReport", **request)
+        rest = clerk("GetReport", **request, warehouse=1, page_token=token).rows
+        self.assertEqual([(row.sku, row.warehouse) for row in rest], [(self.sku + "-more", 1)])
+        totals = clerk("GetReport", **request, warehouse=1, totals_only=True).totals.movements
+        self.assertEqual((totals.closing, list(totals.reasons)), (601, []))
+
     def test_a_summary_stays_within_the_scope_and_is_refreshed(self) -> None:
         request = {
             "kind": "REPORT_KIND_OVERVIEW",

@@ -26,6 +26,7 @@ enum report_kind {
     REPORT_RATES,
     REPORT_OVERVIEW,
     REPORT_STOCK,
+    REPORT_MOVEMENTS, /* only for movement_report.h */
 };
 
 #define REPORT_WEEK_MS (7 * SETTING_DAY_MS)
@@ -45,6 +46,7 @@ struct report_request {
     int64_t lead_time_ms;
     double service_level;
     bool keep_safety_stock;
+    bool totals_only;
     bool by_occurred;   /* date each change by when it occurred, not when it was recorded */
     uint64_t log_index; /* the snapshot's log index, which identifies the result in cursors */
     /* Memory for the result's rows. The result always has at least the requested page. */

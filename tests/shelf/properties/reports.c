@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "episodes/episodes.h"
-#include "ledger/report.h"
+#include "ledger/movement_report.h"
 
 enum { PURPOSE_REPORTS = 1700, PERIODS = 3 };
 
@@ -166,6 +166,40 @@ static void expect(struct shop *shop, const struct report_request *request, cons
     }
 }
 
+static struct movement_report run_movements(struct shop *shop, struct report_request request)
+{
+    struct movement_report report;
+    struct error error;
+    request.kind = REPORT_MOVEMENTS;
+    request.totals_only = true;
+    request.now_ms = shop->now_ms;
+    if (!ledger_report_movements(shop->ledger, &request, NULL, &report, &error)) {
+        story_fail(shop->story, "the movement report failed: %s", error.text);
+    }
+    return report;
+}
+
+/* The closing quantity is always the next period's opening quantity, even if it is inexact. */
+static void compare_movements(struct shop *shop, const struct report_request *request,
+                              const struct report_figures *story, bool is_past_inexact)
+{
+    struct report_request following = *request;
+    following.since_ms = request->until_ms;
+    following.until_ms = 0;
+    struct movement_report report = run_movements(shop, *request);
+    struct movement_report next = run_movements(shop, following);
+    const struct movement_summary *totals = &report.totals;
+    expect(shop, request, "sales", (double)-totals->changes[CAUSE_sales], (double)story->sold);
+    expect(shop, request, "returns", (double)totals->changes[CAUSE_returns],
+           (double)story->returned);
+    expect(shop, request, "next opening", (double)next.totals.opening, (double)totals->closing);
+    if (!is_past_inexact) {
+        expect(shop, request, "closing", (double)totals->closing, (double)story->on_hand);
+    }
+    movement_report_free(&report);
+    movement_report_free(&next);
+}
+
 /* Compares the totals of the stock levels that the request selects. */
 static void compare_turnover(struct shop *shop, const struct report_request *request)
 {
@@ -192,6 +226,7 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
                 request->by_occurred && diary->is_past_inexact[shelf_index(shop, shelf)];
         }
     }
+    compare_movements(shop, request, &story, is_past_inexact);
     struct report report = run_report(shop, *request);
     const struct report_figures *totals = &report.totals;
     expect(shop, request, "sold", (double)totals->sold, (double)story.sold);

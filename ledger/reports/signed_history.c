@@ -1,0 +1,355 @@
+/* signed_history.c - see signed_history.h. */
+#include "reports/signed_history.h"
+
+#include <stdlib.h>
+
+#include "numbers.h"
+#include "reports/movement_summary.h"
+#include "reports/occurrence.h"
+#include "reports/scan.h"
+
+/* ---- dates ---- */
+
+static int64_t date_of(const struct signed_history *history, struct change_time time)
+{
+    if (!history->by_occurred) {
+        return time.booked_ms;
+    }
+    return time.booked_ms < history->booked_until_ms ? time.occurred_ms : INT64_MAX;
+}
+
+/* Adds a change of the signed quantity. Returns true if it is within the period. */
+static bool post(struct signed_history *history, enum movement_cause cause, int64_t units,
+                 struct change_time time)
+{
+    int64_t date_ms = date_of(history, time);
+    if (date_ms >= history->until_ms) {
+        report_add(&history->pass.after_period, units);
+        return false;
+    }
+    if (date_ms >= history->since_ms) {
+        report_add(&history->summary.changes[cause], units);
+    }
+    return date_ms >= history->since_ms;
+}
+
+/* Notes that a change may belong anywhere from first_ms to last_ms. */
+static void doubt(struct signed_history *history, int64_t first_ms, int64_t last_ms)
+{
+    if ((first_ms < history->since_ms && history->since_ms <= last_ms) ||
+        (first_ms < history->until_ms && history->until_ms <= last_ms)) {
+        history->summary.estimated_levels = 1;
+    }
+}
+
+/* Returns a time after which the stock level has had no observation. */
+static int64_t last_observation_ms(const struct stock_record *stock)
+{
+    return larger(stock_basis_ms(stock), stock->counted_ms);
+}
+
+/* ---- the shortfall ---- */
+
+/* Returns whether the newest observation in the stock record has no row, and was booked while
+ * on_hand was 0 and by now_ms. Only a count stores when it was booked. */
+static bool find_rowless_observation(const struct signed_pass *pass, int64_t now_ms,
+                                     enum movement_cause *cause, struct change_time *time)
+{
+    int64_t observed_ms = stock_observed_ms(pass->stock);
+    int64_t counted_ms = pass->stock->counted_ms;
+    bool is_count = counted_ms >= observed_ms && counted_ms > pass->observed.booked_ms;
+    *cause = is_count ? CAUSE_counts : CAUSE_sets;
+    *time = (struct change_time){larger(counted_ms, observed_ms), observed_ms};
+    return observed_ms > pass->observed.occurred_ms && time->booked_ms <= now_ms &&
+           time->booked_ms >= pass->zero_since.booked_ms;
+}
+
+/* Takes note that the shortfall was `actual` at now_ms. A difference from the reconstructed
+ * shortfall is the part of an observation's correction that no row shows. */
+static void settle_shortfall(struct signed_history *history, int64_t actual, int64_t now_ms)
+{
+    struct signed_pass *pass = &history->pass;
+    int64_t units = pass->shortfall - actual;
+    int64_t zero_ms = date_of(history, pass->zero_since);
+    enum movement_cause cause;
+    struct change_time time;
+    pass->shortfall = actual;
+    if (units == 0) {
+        return;
+    }
+    if (find_rowless_observation(pass, now_ms, &cause, &time)) {
+        post(history, cause, units, time);
+        if (cause == CAUSE_sets || pass->is_shortfall_purged) {
+            /* Feeds are frequent, so an earlier one may have made a part of the correction. */
+            doubt(history, date_of(history, pass->short_since), date_of(history, time));
+        }
+    } else if (units < 0 && pass->is_zero_since_observed) {
+        /* A late observation found fewer units than have left since. */
+        post(history, pass->observed_cause, units, pass->observed);
+    } else {
+        post(history, CAUSE_offsets, units, units > 0 ? pass->last_rise : pass->zero_since);
+        doubt(history, zero_ms, smaller(now_ms, last_observation_ms(pass->stock)));
+    }
+}
+
+/* Updates what is known about the time since on_hand became 0. */
+static void note_on_hand(struct signed_pass *pass, int64_t before, struct change_time time)
+{
+    if (pass->on_hand > 0) {
+        pass->is_zero_since_observed = false;
+        pass->is_shortfall_purged = false;
+    } else if (before > 0) {
+        pass->zero_since = time;
+        pass->short_since = time;
+    }
+}
+
+/* ---- movements and their corrections ---- */
+
+/* Returns whether the stock record's basis is at or after the group's time, and was booked before
+ * the group. This finds an observation that has no row. */
+static bool is_included_in_basis(const struct signed_pass *pass)
+{
+    const struct change_time time = pass->group.time;
+    return time.occurred_ms <= stock_basis_ms(pass->stock) &&
+           last_observation_ms(pass->stock) <= time.booked_ms;
+}
+
+/* Returns whether the group's correction offsets its movements, instead of changing the
+ * shortfall. */
+static bool is_offset(struct signed_history *history)
+{
+    struct signed_pass *pass = &history->pass;
+    const struct movement_group *group = &pass->group;
+    if (group->corrected > 0 ? pass->on_hand > 0 : group->on_hand_before > 0) {
+        return true;
+    }
+    if (group->time.occurred_ms >= group->time.booked_ms || group->corrected != -group->moved) {
+        return false;
+    }
+    pass->wanted_ms = smaller(pass->wanted_ms, group->time.occurred_ms);
+    return observation_times_find(&history->observations, group->time.occurred_ms) <
+               history->observations.count ||
+           is_included_in_basis(pass) || group->moved > pass->shortfall;
+}
+
+/* By occurrence, an offset takes effect at the first observation that included the movement. */
+static void post_offset(struct signed_history *history)
+{
+    struct signed_pass *pass = &history->pass;
+    const struct observation_times *observations = &history->observations;
+    struct change_time time = pass->group.time;
+    int64_t movement_ms = time.occurred_ms;
+    if (history->by_occurred && movement_ms < time.booked_ms &&
+        time.booked_ms >= history->since_ms && time.booked_ms < history->booked_until_ms) {
+        uint32_t at = observation_times_find(observations, movement_ms);
+        int64_t basis_ms = stock_basis_ms(pass->stock);
+        pass->wanted_ms = smaller(pass->wanted_ms, movement_ms);
+        if (at == 0 && pass->has_opening) {
+            report_add(&pass->opening_changes[CAUSE_offsets], pass->group.corrected);
+            return;
+        }
+        time.occurred_ms = at < observations->count  ? observations->items[at]
+                           : movement_ms <= basis_ms ? smaller(basis_ms, time.booked_ms)
+                                                     : time.booked_ms;
+        if (at == observations->count || movement_ms <= history->purged_ms) {
+            doubt(history, movement_ms, time.occurred_ms);
+        }
+    }
+    post(history, CAUSE_offsets, pass->group.corrected, time);
+}
+
+static void end_group(struct signed_history *history)
+{
+    struct signed_pass *pass = &history->pass;
+    const struct movement_group *group = &pass->group;
+    if (group->index == 0) {
+        return;
+    }
+    if (group->corrected != 0 && is_offset(history)) {
+        post_offset(history);
+    } else {
+        if (group->corrected > 0) {
+            pass->short_since = pass->shortfall == 0 ? group->time : pass->short_since;
+            pass->last_rise = group->time;
+        }
+        report_add(&pass->shortfall, group->corrected);
+    }
+    if (pass->on_hand > 0 || pass->shortfall < 0) {
+        settle_shortfall(history, 0, group->time.booked_ms);
+    }
+    note_on_hand(pass, group->on_hand_before, group->time);
+    pass->group.index = 0;
+}
+
+static enum movement_cause cause_of(const struct history_record *row)
+{
+    switch (row->op) {
+    case HISTORY_TRANSFER_IN:
+        return row->origin == ORIGIN_OUTSIDE     ? CAUSE_deliveries
+               : row->origin == ORIGIN_WAREHOUSE ? CAUSE_transfers_in
+                                                 : CAUSE_unknown_receipts;
+    case HISTORY_TRANSFER_OUT:
+        return CAUSE_transfers_out;
+    case HISTORY_DEDUCT:
+        return CAUSE_sales;
+    case HISTORY_RETURN:
+        return CAUSE_returns;
+    case HISTORY_WRITE_OFF:
+        return CAUSE_write_offs;
+    case HISTORY_ADJUST:
+        return CAUSE_adjustments;
+    case HISTORY_COUNT:
+        return CAUSE_counts;
+    case HISTORY_SET:
+        return CAUSE_sets;
+    default:
+        return CAUSE_offsets;
+    }
+}
+
+static void add_to_group(struct signed_history *history, const struct history_record *row,
+                         struct change_time time)
+{
+    struct signed_pass *pass = &history->pass;
+    int64_t units = row->on_hand_after - row->on_hand_before;
+    if (pass->group.index == 0 || pass->group.time.occurred_ms != time.occurred_ms) {
+        end_group(history);
+        pass->group = (struct movement_group){
+            .index = row->index, .time = time, .on_hand_before = row->on_hand_before};
+    }
+    pass->on_hand = row->on_hand_after;
+    if (row->op == HISTORY_CORRECTION) {
+        report_add(&pass->group.corrected, units);
+        return;
+    }
+    report_add(&pass->group.moved, units);
+    if (post(history, cause_of(row), units, time) && row->op == HISTORY_ADJUST) {
+        movement_summary_add_reason(&history->summary, row->reason, units);
+    }
+}
+
+/* ---- observations and undos ---- */
+
+static void add_observation(struct signed_history *history, const struct history_record *row,
+                            struct change_time time)
+{
+    struct signed_pass *pass = &history->pass;
+    bool creates_level = !pass->has_rows && row->time_ms == pass->stock->created_ms;
+    end_group(history);
+    int64_t units = row->on_hand_after - row->on_hand_before;
+    report_add(&units, pass->shortfall);
+    if (row->op != HISTORY_CORRECTION) {
+        observation_times_add(&history->observations, time.occurred_ms);
+    }
+    if (creates_level && history->by_occurred && time.booked_ms < history->booked_until_ms) {
+        pass->has_opening = true;
+        pass->opening_changes[cause_of(row)] = units;
+    } else {
+        post(history, cause_of(row), units, time);
+    }
+    /* Nothing confirms that the shortfall lasted until now. */
+    if (pass->shortfall > 0 || pass->is_shortfall_purged) {
+        doubt(history, pass->is_shortfall_purged ? 0 : date_of(history, pass->short_since),
+              date_of(history, time));
+    }
+    pass->on_hand = row->on_hand_after;
+    pass->shortfall = 0;
+    pass->is_shortfall_purged = false;
+    pass->observed = time;
+    pass->observed_cause = cause_of(row);
+    pass->is_zero_since_observed = pass->on_hand == 0;
+    pass->zero_since = time;
+    pass->short_since = time;
+}
+
+/* ---- a pass ---- */
+
+void signed_history_begin(struct signed_history *history, const struct stock_record *stock,
+                          int64_t from_ms)
+{
+    /* If no rows precede from_ms, the pass is complete. */
+    from_ms = stock->created_ms < from_ms ? from_ms : 0;
+    movement_summary_clear(&history->summary);
+    history->observations.count = 0;
+    history->pass = (struct signed_pass){
+        .stock = stock,
+        .from_ms = from_ms,
+        .wanted_ms = from_ms,
+        .on_hand = stock->on_hand,
+        .first_ms = stock->created_ms,
+    };
+}
+
+/* Takes note of on_hand at the start of the pass. If that is 0, earlier rows have the shortfall. */
+static void start_at(struct signed_history *history, int64_t on_hand)
+{
+    struct signed_pass *pass = &history->pass;
+    pass->on_hand = on_hand;
+    if (on_hand == 0) {
+        pass->wanted_ms = pass->from_ms - (pass->from_ms > 0);
+        pass->is_shortfall_purged = pass->stock->created_ms <= history->purged_ms;
+    }
+}
+
+bool signed_history_add(struct signed_history *history, const struct history_record *row)
+{
+    struct signed_pass *pass = &history->pass;
+    const struct change_time time = {row->time_ms, history_occurred_ms(row)};
+    if (!pass->has_rows) {
+        start_at(history, row->on_hand_before);
+    }
+    if (row->index != pass->group.index) {
+        end_group(history);
+    }
+    if (!history->by_occurred && row->time_ms >= history->until_ms && pass->group.index == 0 &&
+        pass->on_hand > 0) {
+        pass->has_stopped = true;
+        return false;
+    }
+    bool is_undo = row->op == HISTORY_CORRECTION && row->import_id.len != 0;
+    if (row->op == HISTORY_SET || row->op == HISTORY_COUNT || is_undo) {
+        add_observation(history, row, time);
+    } else if (row->on_hand_after != row->on_hand_before) {
+        add_to_group(history, row, time);
+    }
+    pass->has_rows = true;
+    pass->first_ms = smaller(pass->first_ms, date_of(history, time));
+    return true;
+}
+
+bool signed_history_end(struct signed_history *history, int64_t *wanted_ms)
+{
+    struct signed_pass *pass = &history->pass;
+    struct movement_summary *summary = &history->summary;
+    /* Ledger version 4 could leave a shortfall beside units on hand. It does not count. */
+    int64_t shortfall =
+        pass->has_stopped || pass->stock->on_hand > 0 ? 0 : pass->stock->observed.shortfall;
+    if (!pass->has_rows && !pass->has_stopped) {
+        if (last_observation_ms(pass->stock) < history->since_ms) {
+            pass->shortfall = shortfall; /* nothing has changed since the period began */
+        } else {
+            start_at(history, pass->on_hand);
+        }
+    }
+    end_group(history);
+    settle_shortfall(history, shortfall, INT64_MAX);
+    for (int i = 0; i < CAUSE_COUNT && pass->has_opening; i++) {
+        post(history, (enum movement_cause)i, pass->opening_changes[i],
+             (struct change_time){.occurred_ms = pass->first_ms});
+    }
+    summary->closing = pass->on_hand - shortfall;
+    report_add(&summary->closing, -pass->after_period);
+    summary->opening = summary->closing;
+    for (int i = 0; i < CAUSE_COUNT; i++) {
+        report_add(&summary->opening, -summary->changes[i]);
+    }
+    *wanted_ms = pass->wanted_ms;
+    return pass->wanted_ms >= pass->from_ms;
+}
+
+void signed_history_free(struct signed_history *history)
+{
+    movement_summary_clear(&history->summary);
+    free(history->observations.items);
+}
