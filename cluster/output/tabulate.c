@@ -260,19 +260,9 @@ enum { NOTE_BYTES = 2 * READABLE_BYTES + 32 };
 const char *const history_headings[] = {
     "TIME", "OP", ">CHANGE", ">ON HAND", ">HELD", ">RESERVED", "+?ACTOR", "?~ORDER, REASON", NULL};
 const char *const change_headings[] = {
-    "TIME",      "SKU",   "?>WH",       "OP",      ">CHANGE",
+    "TIME",      "SKU",   ">WH",        "OP",      ">CHANGE",
     "+>ON HAND", ">HELD", "+>RESERVED", "+?ACTOR", "?~ORDER, REASON",
     NULL};
-
-/* Adds the warehouse, or an empty cell for warehouse 1, which is the default. */
-static void tabulate_nondefault_warehouse(struct table *table, uint32_t warehouse)
-{
-    if (warehouse > 1) {
-        table_uint(table, warehouse);
-    } else {
-        table_text(table, "");
-    }
-}
 
 /* Describes the details of a history row that its quantity columns do not show. */
 static const char *format_row_note(const hf_v1_history_row *row, char out[NOTE_BYTES])
@@ -392,7 +382,7 @@ void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_hist
     table_text(table, row->time_ms != 0 ? readable_local_time(row->time_ms, time) : "");
     if (with_stock) {
         table_text(table, row->sku);
-        tabulate_nondefault_warehouse(table, row->warehouse);
+        table_uint(table, row->warehouse);
     }
     table_text(table, hf_history_op_name(row->op));
     table_change(table, row->on_hand_change);
@@ -403,7 +393,7 @@ void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_hist
     tabulate_history_details(table, row);
 }
 
-const char *const kind_sum_headings[] = {"SKU",   "?>WH",  "OP",    ">CHANGES", ">ON HAND",
+const char *const kind_sum_headings[] = {"SKU",   ">WH",   "OP",    ">CHANGES", ">ON HAND",
                                          ">HELD", "+>MIN", "+>MAX", "+>MEAN",   NULL};
 
 /* Returns true for operations that can either add or remove units. All others have a fixed
@@ -462,7 +452,7 @@ void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
     char mean[READABLE_BYTES];
     const char *units_label = unmoved_units_label(kind->op);
     table_text(table, stock->sku);
-    tabulate_nondefault_warehouse(table, stock->warehouse);
+    table_uint(table, stock->warehouse);
     table_text(table, hf_history_op_name(kind->op));
     table_int(table, (int64_t)kind->count);
     /* Add the ON HAND and HELD cells. An operation that moves no units shows its labelled total

@@ -45,7 +45,7 @@ class History(ClusterCase):
         self.holdfast("order", "reserve", "cli-promised-1", "cli-promised=15", "--allow-backorder")
         self.holdfast("order", "release", "cli-promised-1")
         shown = [line.split() for line in self.holdfast("stock", "movements", "cli-promised").stdout.splitlines()]
-        self.assertEqual(shown[1:], [["cli-promised", *row.split()] for row in ("SET 1 +10", "RESERVE 1 +10", "RELEASE 1 -10", "BACKORDER 1 5 promised")])
+        self.assertEqual(shown[1:], [["cli-promised", "1", *row.split()] for row in ("SET 1 +10", "RESERVE 1 +10", "RELEASE 1 -10", "BACKORDER 1 5 promised")])
 
     def test_what_the_history_tells_beside_changes(self):
         self.holdfast("stock", "set", "cli-told", "10")

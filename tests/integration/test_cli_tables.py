@@ -61,7 +61,7 @@ class Tables(harness.TestCase):
         self.assertEqual(len(self.holdfast("settings", columns=0).splitlines()), len(self.holdfast("settings", "--wide").splitlines()))
 
     def test_changes_have_signs(self):
-        self.assertShows("stock movements", "TEAPOT-BLUE ADJUST 2 +5 -3", "TEAPOT-BLUE RESERVE 1 +2", "TEAPOT-BLUE DEDUCT 1 -2 -2", "MUG-WHITE-03 2 TRANSFER_IN 1 +20")
+        self.assertShows("stock movements", "TEAPOT-BLUE 1 ADJUST 2 +5 -3", "TEAPOT-BLUE 1 RESERVE 1 +2", "TEAPOT-BLUE 1 DEDUCT 1 -2 -2", "MUG-WHITE-03 2 TRANSFER_IN 1 +20")
         changes = [line.split(None, 2)[2] for line in self.holdfast("stock", "history", "TEAPOT-BLUE").splitlines()[1:]]
         self.assertEqual([" ".join(change.split()) for change in changes],
                          ["SET +120 120 0", "RESERVE 120 +2 2 WEB-2026-118", "DEDUCT -2 118 -2 0 WEB-2026-118", "ADJUST +5 123 0 RECEIVE", "ADJUST -3 120 0 DAMAGE, broken"])
