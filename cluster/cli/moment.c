@@ -6,6 +6,7 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -223,11 +224,42 @@ bool parse_time_argument(struct cli *cli, const char *option, const char *text,
            cli_usage_error(cli, error.text);
 }
 
+/* Finds the start of the month's first day. `months` counts from January of the year 0. */
+static bool find_month_start(int months, int64_t *start_ms)
+{
+    char day[TIMESTAMP_BYTES];
+    int64_t end_ms;
+    snprintf(day, sizeof day, "%04d-%02d-01", months / 12, months % 12 + 1);
+    return moment_parse_day(day, 0, start_ms, &end_ms) && *start_ms > 0;
+}
+
+static bool parse_month(const char *text, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
+                        struct error *error)
+{
+    static const char digits[] = "0123456789";
+    bool has_form = strlen(text) == strlen("2026-12") && strspn(text, digits) == 4 &&
+                    text[4] == '-' && strspn(text + 5, digits) == 2;
+    int month = has_form ? (int)strtol(text + 5, NULL, 10) : 0;
+    int months = has_form ? (int)strtol(text, NULL, 10) * 12 + month - 1 : 0;
+    if (month < 1 || month > 12 || !find_month_start(months, since_ms) ||
+        !find_month_start(months + 1, until_ms)) {
+        return error_set(error, "--month: '%s' is not a valid month; use a value such as 2026-12",
+                         text);
+    }
+    return local_time_check_zone(error) &&
+           (*since_ms <= now_ms || error_set(error, "--month: '%s' is in the future", text));
+}
+
 bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
                   struct error *error)
 {
     char timestamp[TIMESTAMP_BYTES];
     struct time_readings until_yesterday;
+    if (period->month != NULL) {
+        return period->since == NULL && period->until == NULL
+                   ? parse_month(period->month, now_ms, since_ms, until_ms, error)
+                   : error_set(error, "--month cannot be combined with --since or --until");
+    }
     if (!moment_parse_option("--since", period->since, MOMENT_PAST, now_ms, since_ms, error) ||
         !moment_parse_option("--until", period->until, MOMENT_END, now_ms, until_ms, error)) {
         return false;

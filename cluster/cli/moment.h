@@ -49,18 +49,23 @@ bool moment_is_absolute(const char *text);
  * first and the last millisecond of that day. */
 bool moment_parse_day(const char *text, int64_t now_ms, int64_t *start_ms, int64_t *end_ms);
 
-/* ---- periods: --since and --until ---- */
+/* ---- periods: --since and --until, or --month ---- */
 
 struct period {
     const char *since; /* the option's text; NULL if it was not given */
     const char *until;
+    const char *month;
 };
+
+#define MONTH_OPTION(period, ...)                                                                  \
+    TEXT_OPTION("month", &(period).month, "MONTH", LIMIT_TEXT_BYTES, __VA_ARGS__)
 
 #define PERIOD_OPTION_TABLE(period)                                                                \
     TEXT_OPTION("since", &(period).since, "TIME", LIMIT_TEXT_BYTES,                                \
                 "Start of the period, " MOMENT_HELP),                                              \
         TEXT_OPTION("until", &(period).until, "TIME", LIMIT_TEXT_BYTES,                            \
-                    "End of the period, exclusive, in the same formats (default: now)")
+                    "End of the period, exclusive, in the same formats (default: now)"),           \
+        MONTH_OPTION(period, "A calendar month in local time, such as 2026-12, as the period")
 
 /* Parses a period. A bound that was not given becomes 0. If both bounds are times of day, they mean
  * the most recent such period. For example, if it is noon now, --since 17:00 --until 18:00 means

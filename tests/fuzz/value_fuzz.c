@@ -118,7 +118,7 @@ static void take_moments(const char *text, const char *other)
     if (moment_parse(text, MOMENT_FUTURE, NOW_MS, &end_ms, &error) && end_ms <= 0) {
         fail("a time ahead", text);
     }
-    const struct period period = {text, other};
+    const struct period period = {.since = text, .until = other};
     if (period_parse(&period, NOW_MS, &past_ms, &end_ms, &error) && end_ms <= past_ms) {
         fail("from here until there", text);
     }

@@ -91,13 +91,16 @@ static void periods(void **state)
         const char *since;
         const char *until;
     } cases[] = {
-        {{"9:00", "11:00"}, "2026-11-20 09:00", "2026-11-20 11:00"},
-        {{"17:00", "18:00"}, "2026-11-19 17:00", "2026-11-19 18:00"},
-        {{"22:00", "6:00"}, "2026-11-19 22:00", "2026-11-20 06:00"},
-        {{"9:00", "18:00"}, "2026-11-20 09:00", "2026-11-20 18:00"},
-        {{"yesterday", "18:00"}, "2026-11-19 00:00", "2026-11-20 18:00"},
-        {{"yesterday", "today"}, "2026-11-19 00:00", "2026-11-20 00:00"},
-        {{"today", "tomorrow"}, "2026-11-20 00:00", "2026-11-21 00:00"},
+        {{"9:00", "11:00", NULL}, "2026-11-20 09:00", "2026-11-20 11:00"},
+        {{"17:00", "18:00", NULL}, "2026-11-19 17:00", "2026-11-19 18:00"},
+        {{"22:00", "6:00", NULL}, "2026-11-19 22:00", "2026-11-20 06:00"},
+        {{"9:00", "18:00", NULL}, "2026-11-20 09:00", "2026-11-20 18:00"},
+        {{"yesterday", "18:00", NULL}, "2026-11-19 00:00", "2026-11-20 18:00"},
+        {{"yesterday", "today", NULL}, "2026-11-19 00:00", "2026-11-20 00:00"},
+        {{"today", "tomorrow", NULL}, "2026-11-20 00:00", "2026-11-21 00:00"},
+        {{.month = "2026-11"}, "2026-11-01 00:00", "2026-12-01 00:00"},
+        {{.month = "2026-10"}, "2026-10-01 00:00", "2026-11-01 00:00"},
+        {{.month = "2025-12"}, "2025-12-01 00:00", "2026-01-01 00:00"},
     };
     struct error error;
     int64_t since_ms;
@@ -109,16 +112,30 @@ static void periods(void **state)
         assert_int_equal(since_ms, at(cases[i].since));
         assert_int_equal(until_ms, at(cases[i].until));
     }
+    static const struct period invalid[] = {{.month = "2026-12"},
+                                            {.month = "2026-13"},
+                                            {.month = "2026-00"},
+                                            {.month = "2026-1"},
+                                            {.month = "2026-10-01"},
+                                            {.month = "1969-12"},
+                                            {.month = "0000-00"},
+                                            {.month = ""},
+                                            {.month = "2026-10", .since = "2d"},
+                                            {.month = "2026-10", .until = "2d"}};
+    for (size_t i = 0; i < sizeof invalid / sizeof *invalid; i++) {
+        assert_false(period_parse(&invalid[i], at(NOON), &since_ms, &until_ms, &error));
+        assert_non_null(strstr(error.text, "--month"));
+    }
     assert_true(period_parse(&(struct period){0}, at(NOON), &since_ms, &until_ms, &error));
     assert_true(since_ms == 0 && until_ms == 0);
     assert_true(
         period_parse(&(struct period){.until = "18:00"}, at(NOON), &since_ms, &until_ms, &error));
     assert_int_equal(until_ms, at("2026-11-20 18:00"));
-    assert_false(period_parse(&(struct period){"yesterday", "yesterday"}, at(NOON), &since_ms,
+    assert_false(period_parse(&(struct period){"yesterday", "yesterday", NULL}, at(NOON), &since_ms,
                               &until_ms, &error));
     assert_non_null(strstr(error.text, "--since yesterday --until today"));
-    assert_false(
-        period_parse(&(struct period){"9:00", "8:00"}, at(NOON), &since_ms, &until_ms, &error));
+    assert_false(period_parse(&(struct period){"9:00", "8:00", NULL}, at(NOON), &since_ms,
+                              &until_ms, &error));
 }
 
 static int64_t parse_at(const char *text, enum moment_kind kind, const char *now)
