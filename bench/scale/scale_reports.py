@@ -37,6 +37,12 @@ def best_sellers(nodes: Nodes, limit: int) -> tuple[list[str], float]:
     return [f"{row['sku']}|{row['sold']}" for row in csv.DictReader(output.splitlines())], seconds
 
 
+def movements_seconds(nodes: Nodes) -> float:
+    begun = time.monotonic()
+    nodes.run("report", "movements", "movements.csv")
+    return time.monotonic() - begun
+
+
 def postgresql_seconds(options: argparse.Namespace, history: Path, expected: list[str]) -> float:
     """Times the query with warm caches."""
     with history.open(encoding="utf-8-sig") as file:
@@ -74,12 +80,14 @@ def measure(options: argparse.Namespace) -> Figures:
         top, top_seconds = best_sellers(nodes, TOP)
         whole, whole_seconds = best_sellers(nodes, 0)
         expect("the start of the whole list", whole[:TOP], top)
+        movement_seconds = movements_seconds(nodes)
         peer_seconds = postgresql_seconds(options, place.directory / "history.csv", top)
         # The state grows, so the baseline is taken both before and after.
         before, during, after = (checkout_p99_ms(nodes, with_reports=each) for each in (False, True, False))
     return {
         "ratio: best sellers time / PostgreSQL": top_seconds / peer_seconds,
         "ratio: whole list time / top 20": whole_seconds / top_seconds,
+        "ratio: movement report time / whole list": movement_seconds / whole_seconds,
         "ratio: checkout p99 with reports / without": during / ((before + after) / 2),
         "best sellers: top 20 s": top_seconds,
         "best sellers: PostgreSQL s": peer_seconds,

@@ -78,6 +78,7 @@
     X(NULL, report_reorder) \
     X(NULL, report_accuracy) \
     X(NULL, report_rates) \
+    X(NULL, report_movements) \
     X(NULL, report_value) \
     X(NULL, report_expiring) \
     X("Bulk data and change feed", batch) \

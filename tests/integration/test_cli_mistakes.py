@@ -290,6 +290,7 @@ class Names(MistakeCase):
             "reorder",
             "rates",
             "accuracy",
+            "movements",
         )
         lists = ["stock list", "lot list", "export stock", "export history", f"report value --costs {costs}"]
         lists += [f"report {each}" for each in reports]

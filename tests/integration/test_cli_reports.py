@@ -2,6 +2,7 @@
 """`holdfast report`, and the metric that counts stock levels. tests/reports checks the figures themselves."""
 
 import csv
+import datetime
 import io
 import json
 import re
@@ -10,6 +11,14 @@ import urllib.request
 import harness  # first: it finds grpcio and the stubs
 from command import REFUSED, USAGE, ClusterCase
 from harness import WORK, seconds, wait_until
+
+FIRST_DAY = datetime.datetime.now().astimezone().date().replace(day=1)
+LAST_DAY = FIRST_DAY - datetime.timedelta(days=1)
+THIS_MONTH, LAST_MONTH = f"{FIRST_DAY:%Y-%m}", f"{LAST_DAY:%Y-%m}"
+
+
+def words_of(text):
+    return [" ".join(line.split()) for line in text.splitlines()]
 
 
 class Reports(ClusterCase):
@@ -223,6 +232,102 @@ class Reports(ClusterCase):
                 run = self.holdfast("report", "value", "--costs", costs, status=USAGE)
                 self.assertRegex(run.stderr, r"costs.csv: line \d")
                 self.assertEqual(run.stdout, "")
+
+
+class MonthEnd(ClusterCase):
+    def shop(self, prefix, *commands):
+        """Runs the commands, in which % stands for the prefix. Returns the option that selects their SKUs."""
+        self.holdfast("batch", "-", input="".join(f"{line.replace('%', prefix)}\n" for line in commands))
+        return "--sku-prefix", prefix
+
+    def costs(self, *lines):
+        path = WORK.new("costs") / "costs.csv"
+        path.write_text("\n".join(["sku,unit_cost", *lines]) + "\n")
+        return "--costs", path
+
+    def test_a_month_closes_with_the_sales_that_were_uploaded_later(self):
+        mine = self.shop(
+            "late",
+            f"stock set % 1245 --as-of {LAST_DAY}T08:00",
+            f"order sell % %=26 --occurred-at {LAST_DAY}T18:00",
+            "order sell %-2 %=1",
+        )
+        by_occurrence = *mine, "--by", "occurred", "--month"
+        [last] = self.json_lines("report", "movements", *by_occurrence, LAST_MONTH)
+        [this] = self.json_lines("report", "movements", *by_occurrence, THIS_MONTH)
+        self.assertEqual([last[name] for name in ("opening", "sets", "sales", "closing")], [0, 1245, -26, 1219])
+        self.assertEqual([this[name] for name in ("opening", "sets", "sales", "closing")], [1219, 0, -1, 1218])
+        value = self.holdfast("report", "value", *self.costs("late,2"), *by_occurrence, LAST_MONTH).stdout
+        self.assertIn("(total) 1,219 2438.00", words_of(value))
+        self.assertIn(f"As of {LAST_DAY} 23:59:59", value)
+
+    def test_every_report_prints_its_instants(self):
+        costs = self.costs("a,1")
+        reports = ["best-sellers", "turnover", "abc", "reorder", "accuracy", "rates", "movements"]
+        period = rf"eriod: {LAST_MONTH}-01 00:00:00 \S+ to {THIS_MONTH}-01 00:00:00 \S+"
+        for arguments, instants in [
+            *(((report, "--month", LAST_MONTH), period) for report in reports),
+            (("abc", *costs, "--month", LAST_MONTH), period),
+            (("value", *costs, "--at", str(LAST_DAY)), rf"s of {LAST_DAY} 00:00:00"),
+            (("value", *costs), r"s of \d{4}-"),
+            (("expiring",), r"s of \d{4}-"),
+        ]:
+            with self.subTest(arguments):
+                self.assertRegex(self.holdfast("report", *arguments).stdout, instants)
+                self.assertRegex(self.holdfast("report", *arguments, "-").stderr, instants)
+        self.holdfast("report", "value", *costs, "--month", LAST_MONTH, "--at", "1h", status=USAGE)
+        self.holdfast("report", "movements", "--month", LAST_MONTH, "--since", "1h", status=USAGE)
+
+    def test_adjustments_by_reason(self):
+        changes = (("RECEIVE", 24), ("FOUND", 1), ("DAMAGE", -2), ("THEFT", -3))
+        mine = self.shop("why", "stock set % 0", *(f"stock adjust % {n:+} --reason {why}" for why, n in changes))
+        table = words_of(self.holdfast("report", "movements", *mine).stdout)
+        self.assertEqual(table[:3], ["SKU WH OPENING ADJUSTED CLOSING", "why 1 0 +20 20", "(total) 0 +20 20"])
+        self.assertIn("Adjustments: DAMAGE -2, FOUND +1, RECEIVE +24, THEFT -3", table)
+        listed = self.holdfast("report", "movements", "-", "--reasons", *mine, *self.costs("why,0.5")).stdout
+        self.assertEqual(
+            listed.splitlines()[:3],
+            [
+                "sku,warehouse,reason,added,removed,adjustments,unit_cost,adjustments_value,name",
+                "why,1,DAMAGE,0,-2,-2,0.50,-1.00,",
+                "why,1,FOUND,1,0,1,0.50,0.50,",
+            ],
+        )
+        totals = self.json_lines("report", "movements", "--reasons", "--totals", *mine)
+        self.assertEqual({row["reason"]: row["adjustments"] for row in totals}, dict(changes))
+
+    def test_values_are_exact_and_signed(self):
+        mine = self.shop("cost-", "stock set %a 2", "stock set %b 4", "order sell % %a=5 %b=1 --force")
+        options = *mine, *self.costs("cost-a,0.125")
+        path = WORK.new("reports") / "month.csv"
+        for _ in range(2):  # an earlier report is not mistaken for a file of costs
+            notes = self.holdfast("report", "movements", path, *options).stderr
+        self.assertIn("no cost for 1 stock level", notes)
+        rows = list(csv.DictReader(io.StringIO(path.read_text("utf-8-sig"))))
+        self.assertEqual(
+            [[row[name] for name in ("closing", "unit_cost", "sales_value", "closing_value")] for row in rows],
+            [["-3", "0.125", "-0.625", "-0.375"], ["3", "", "", ""]],
+        )
+        self.assertIn(
+            "(value) 0.00 -0.625 0.25 -0.375", words_of(self.holdfast("report", "movements", *options).stdout)
+        )
+        self.assertIn("has unit costs", self.holdfast("report", "movements", options[-1], status=USAGE).stderr)
+        self.holdfast("import", path, status=USAGE)
+
+    def test_totals_cover_all_pages(self):
+        skus = [f"many-{number:04}" for number in range(5001)]
+        self.holdfast("import", "-", input="sku,on_hand\n" + "".join(f"{sku},2\n" for sku in skus))
+        report = "report", "movements", "--sku-prefix", "many-"
+        self.assertEqual([row["sku"] for row in self.json_lines(*report)], skus)
+        table = words_of(self.holdfast(*report).stdout)
+        self.assertEqual(table[20:22], ["many-0019 1 0 +2 2", "(total) 0 +10,002 10,002"])
+        self.assertIn("Showing 20 of 5,001 rows; --limit 0 shows all.", table)
+
+    def test_tables_of_changes_show_warehouse_1(self):
+        self.shop("both", "stock set % 1 --actor both", "stock set % 2 --warehouse 2 --actor both")
+        for command in ("movements", "history"):
+            table = self.holdfast("stock", command, "--actor", "both").stdout
+            self.assertRegex(table, r"both +1 +SET.*\n.*both +2 +SET")
 
 
 class Metric(harness.TestCase):

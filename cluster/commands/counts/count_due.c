@@ -23,7 +23,7 @@
 static int64_t interval_ms[ABC_CLASSES] = {30 * DAY_MS, 90 * DAY_MS, 365 * DAY_MS};
 static int64_t limit = LIMIT_LINES;
 static bool should_open;
-static struct abc_costs costs = ABC_COSTS_DEFAULTS;
+static struct cost_file costs = COST_FILE_DEFAULTS;
 
 struct level {
     char *sku;
@@ -349,7 +349,7 @@ static void run(struct cli *cli)
         {"sku", "SKU"},          {"warehouse", ">WAREHOUSE"},   {"abc_class", "CLASS"},
         {"on_hand", ">ON HAND"}, {"last_count", "?LAST COUNT"}, {NULL, NULL}};
     struct plan plan = {.cli = cli, .now_ms = clock_wall_ms()};
-    bool is_planned = abc_costs_read(&costs, cli) && read_levels(&plan) &&
+    bool is_planned = cost_file_read(&costs, cli) && read_levels(&plan) &&
                       recent_counts_read(&plan.counts, cli, report_options.request.warehouse) &&
                       plan_warehouses(&plan);
     cli->reading.has_rows = plan.levels.len > 0; /* the list of counts covers all warehouses */
@@ -359,7 +359,7 @@ static void run(struct cli *cli)
         report_output_run(cli, columns, write_rows, &plan);
     }
     plan_free(&plan);
-    abc_costs_free(&costs);
+    cost_file_free(&costs);
 }
 
 #define INTERVAL_OPTION(name, abc_class, letter)                                                   \

@@ -112,6 +112,7 @@ static void write_rows(struct report_output *output, void *context)
     if (output->table != NULL) {
         table_flush(output->table);
     }
+    report_print_instant(output, report->now_ms, false);
 }
 
 /* ---- the date check ---- */
@@ -183,7 +184,7 @@ static void write_levels(struct report_output *output, void *context)
 /* A file or JSON has one kind of row, so it gets only a note. */
 static void append_date_check(struct cli *cli, struct date_check *check)
 {
-    if (cli->output == OUTPUT_TABLE && cli->arguments.operand_count == 0) {
+    if (report_is_table(cli)) {
         printf("\nDate check: these shelves may have expired units on sale. Count them by lot.\n");
         report_output_run(cli, date_check_columns, write_levels, check);
     } else {

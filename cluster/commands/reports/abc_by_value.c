@@ -96,13 +96,15 @@ static void write_rows(struct report_output *output, void *context)
     }
     if (output->table != NULL) {
         table_flush(output->table);
-        printf("\n");
+    }
+    report_print_period(output, ranking->since_ms, ranking->until_ms, query->by_occurred);
+    if (output->table != NULL) {
         report_explain_limit(wanted, selected);
         explain_classes(ranking);
     }
 }
 
-bool abc_by_value_show(struct cli *cli, const struct abc_costs *source, struct id_table *listed)
+bool abc_by_value_show(struct cli *cli, const struct cost_file *source, struct id_table *listed)
 {
     /* Each column has a field name and a table heading. A heading's leading punctuation sets its
      * format (table.h). */

@@ -13,6 +13,6 @@
  * Passing a `listed` that is not NULL has two effects:
  * - The SKU of each written row is added to `listed`, if that SKU has a stock level.
  * - The default row limit of terminal output does not apply. */
-bool abc_by_value_show(struct cli *cli, const struct abc_costs *source, struct id_table *listed);
+bool abc_by_value_show(struct cli *cli, const struct cost_file *source, struct id_table *listed);
 
 #endif

@@ -22,36 +22,6 @@ const char *const abc_class_names[] = {"A", "B", "C", NULL};
  * 95%, and else in class C. */
 static const unsigned percent_before_next_class[] = {[ABC_A] = 80, [ABC_B] = 95};
 
-bool abc_costs_read(struct abc_costs *source, struct cli *cli)
-{
-    if (source->path == NULL) {
-        return true;
-    }
-    if (!table_input_begin(&source->input, cli, source->path)) {
-        return false;
-    }
-    struct table_file *file = table_input_open_or_fail(&source->input, cost_layouts);
-    if (file == NULL) {
-        return false;
-    }
-    struct line_errors errors = {0};
-    bool ok = unit_costs_read(&source->costs, &source->input.import, file, &errors);
-    if (!ok) {
-        import_refuse_file(&source->input.import, &errors);
-    }
-    line_errors_free(&errors);
-    table_file_close(file);
-    return ok;
-}
-
-void abc_costs_free(struct abc_costs *source)
-{
-    if (source->path != NULL) {
-        table_input_end(&source->input);
-        unit_costs_free(&source->costs);
-    }
-}
-
 static enum abc_class class_named(const char *name)
 {
     enum abc_class found = ABC_A;
@@ -110,12 +80,14 @@ static bool fetch_rows(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_r
             add_row(ranking, page->items[i]);
         }
         incomplete_until_ms = page->incomplete_until_ms;
+        ranking->since_ms = page->since_ms;
+        ranking->until_ms = page->until_ms;
     }
     abc_note_incomplete(cli, incomplete_until_ms);
     return cli->exit_code == EXIT_CODE_DONE;
 }
 
-static bool set_values(struct abc_ranking *ranking, struct cli *cli, const struct abc_costs *source)
+static bool set_values(struct abc_ranking *ranking, struct cli *cli, const struct cost_file *source)
 {
     uint64_t without_cost = 0;
     for (size_t i = 0; i < ranking->count; i++) {
@@ -171,14 +143,14 @@ static void classify_by_value(struct abc_ranking *ranking)
 }
 
 bool abc_ranking_read(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_report_request query,
-                      const struct abc_costs *source)
+                      const struct cost_file *source)
 {
     return fetch_rows(ranking, cli, query) &&
            (source->path == NULL || abc_ranking_classify(ranking, cli, source));
 }
 
 bool abc_ranking_classify(struct abc_ranking *ranking, struct cli *cli,
-                          const struct abc_costs *source)
+                          const struct cost_file *source)
 {
     if (!set_values(ranking, cli, source)) {
         return false;

@@ -5,29 +5,16 @@
 #ifndef CLUSTER_ABC_RANKING_H
 #define CLUSTER_ABC_RANKING_H
 
-#include "commands/import/table_input.h"
-#include "unit_costs.h"
+#include "cost_file.h"
 
 enum abc_class { ABC_A, ABC_B, ABC_C, ABC_CLASSES };
 /* The names of the classes, followed by NULL. */
 extern const char *const abc_class_names[];
 
-/* The source of unit costs. Initialize it with ABC_COSTS_DEFAULTS. */
-struct abc_costs {
-    const char *path; /* NULL to classify by units */
-    struct table_input input;
-    struct unit_costs costs;
-};
-
-#define ABC_COSTS_DEFAULTS {.input = TABLE_INPUT_DEFAULTS}
 #define ABC_COSTS_OPTIONS(source)                                                                  \
     TEXT_OPTION("costs", &(source).path, "COSTS", 4096,                                            \
                 "Classify by the value of the units sold, with this file of unit costs"),          \
         TABLE_INPUT_OPTIONS((source).input)
-
-/* Reads the file, if there is one. Returns false after reporting an error. */
-bool abc_costs_read(struct abc_costs *source, struct cli *cli);
-void abc_costs_free(struct abc_costs *source);
 
 struct abc_sku {
     char *sku;
@@ -45,20 +32,22 @@ struct abc_ranking {
     struct abc_sku *skus; /* the highest rank first */
     size_t count;
     size_t capacity;
-    money value; /* of all SKUs */
+    money value;      /* of all SKUs */
+    int64_t since_ms; /* the period, as abc_ranking_read received it */
+    int64_t until_ms;
 };
 
 /* Fetches and classifies the SKUs that the period, warehouse and SKU prefix of `query` select.
  * Prints a note if the history is incomplete, or if SKUs with sales have no cost. Returns false
  * after reporting an error. */
 bool abc_ranking_read(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_report_request query,
-                      const struct abc_costs *source);
+                      const struct cost_file *source);
 /* The ranking takes ownership of the strings. */
 void abc_ranking_add(struct abc_ranking *ranking, struct abc_sku sku);
 /* Classifies the added SKUs, of which only `sku` and `net_sold` must be set. Reorders
  * them. Returns false after reporting an error. */
 bool abc_ranking_classify(struct abc_ranking *ranking, struct cli *cli,
-                          const struct abc_costs *source);
+                          const struct cost_file *source);
 /* Prints a note if sales before this time were purged. 0 means that none were. */
 void abc_note_incomplete(struct cli *cli, int64_t until_ms);
 void abc_ranking_free(struct abc_ranking *ranking);

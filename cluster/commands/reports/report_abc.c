@@ -10,7 +10,7 @@
 #include "output/readable.h"
 #include "report_pages.h"
 
-static struct abc_costs costs = ABC_COSTS_DEFAULTS;
+static struct cost_file costs = COST_FILE_DEFAULTS;
 static int chosen_class;
 static bool has_class;
 static const char *count_id;
@@ -101,9 +101,9 @@ static bool show_by_units(struct cli *cli)
 
 static bool show_by_value(struct cli *cli)
 {
-    bool ok = abc_costs_read(&costs, cli) &&
+    bool ok = cost_file_read(&costs, cli) &&
               abc_by_value_show(cli, &costs, count_id != NULL ? &skus_to_count : NULL);
-    abc_costs_free(&costs);
+    cost_file_free(&costs);
     return ok;
 }
 

@@ -4,6 +4,7 @@
 #include "report_output.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <sys/stat.h>
 
 #include "commands/export/export.h"
@@ -51,13 +52,20 @@ static bool is_file_of_costs(const char *path)
                                                        {.name = "unit_cost"},
                                                        {.name = "value"},
                                                        {.name = NULL}};
+    static const struct table_column movement_report[] = {{.name = "warehouse"},
+                                                          {.name = "unit_cost"},
+                                                          {.name = "adjustments_value"},
+                                                          {.name = NULL}};
     const struct table_layout *layout = cost_layouts[0];
     const struct table_column costs[] = {layout->columns[layout_column(layout, "unit_cost")],
                                          {.name = NULL}};
     enum header_place place = find_header(path, costs);
-    /* Below a report's header, "Cost" is an item's name. Only one report has such a column. */
-    return place != NOWHERE &&
-           find_header(path, place == IN_LATER_LINE ? any_report : value_report) != IN_FIRST_LINE;
+    /* Below a report's header, "Cost" is an item's name. Only two reports have such a column. */
+    if (place == IN_LATER_LINE) {
+        return find_header(path, any_report) != IN_FIRST_LINE;
+    }
+    return place == IN_FIRST_LINE && find_header(path, value_report) != IN_FIRST_LINE &&
+           find_header(path, movement_report) != IN_FIRST_LINE;
 }
 
 /* Refuses to overwrite a file that the user probably meant to pass to --costs. */
@@ -78,11 +86,10 @@ static bool check_destination(struct cli *cli)
 void report_output_run(struct cli *cli, const struct report_column *columns,
                        void (*write)(struct report_output *output, void *context), void *context)
 {
-    /* The only operand is FILE, which never receives a table. */
-    bool as_table = cli->output == OUTPUT_TABLE && cli->arguments.operand_count == 0;
-    const char *names[TABLE_COLUMNS + 1] = {0};
+    bool as_table = report_is_table(cli);
+    const char *names[REPORT_MAX_COLUMNS + 1] = {0};
     for (size_t i = 0; columns[i].key != NULL; i++) {
-        assert(i < TABLE_COLUMNS);
+        assert(i < REPORT_MAX_COLUMNS);
         names[i] = as_table ? columns[i].heading : columns[i].key;
     }
     if (export_names_file(cli) && !check_destination(cli)) {
@@ -96,6 +103,36 @@ void report_output_run(struct cli *cli, const struct report_column *columns,
     table_begin(&table, stdout, names);
     write(&(struct report_output){.cli = cli, .table = &table, .out = stdout}, context);
     table_free(&table);
+}
+
+static void print_times(struct report_output *output, const char *times, bool by_occurred)
+{
+    const char *basis = by_occurred ? ", by time of occurrence" : "";
+    if (output->table != NULL) {
+        printf("\n%c%s%s\n", toupper((unsigned char)times[0]), times + 1, basis);
+    } else {
+        stdout_flush();
+        cli_note(output->cli, "%s%s", times, basis);
+    }
+}
+
+void report_print_period(struct report_output *output, int64_t since_ms, int64_t until_ms,
+                         bool by_occurred)
+{
+    char since[READABLE_BYTES];
+    char until[READABLE_BYTES];
+    char times[3 * READABLE_BYTES];
+    snprintf(times, sizeof times, "period: %s to %s", readable_time(since_ms, since),
+             readable_time(until_ms, until));
+    print_times(output, times, by_occurred);
+}
+
+void report_print_instant(struct report_output *output, int64_t at_ms, bool by_occurred)
+{
+    char at[READABLE_BYTES];
+    char times[2 * READABLE_BYTES];
+    snprintf(times, sizeof times, "as of %s", readable_time(at_ms, at));
+    print_times(output, times, by_occurred);
 }
 
 void report_text(struct report_output *output, const char *text)

@@ -13,6 +13,8 @@
     "With FILE, the rows are written there as CSV, or as JSON lines with -o json; - is standard "  \
     "output. A file of unit costs is not overwritten."
 
+#define REPORT_MAX_COLUMNS 32 /* in a file; a table has at most TABLE_COLUMNS */
+
 /* A column of a report. An array of columns ends with a NULL key. */
 struct report_column {
     const char *key;     /* the column's name in CSV and JSON */
@@ -30,10 +32,22 @@ struct report_output {
     FILE *out;
 };
 
+/* Returns whether the output is a table. The only operand is FILE, which never receives one. */
+static inline bool report_is_table(const struct cli *cli)
+{
+    return cli->output == OUTPUT_TABLE && cli->arguments.operand_count == 0;
+}
+
 /* Opens the output that the FILE operand and the -o option select, calls `write`, and closes the
  * output. If the output is a table, `write` must flush it. */
 void report_output_run(struct cli *cli, const struct report_column *columns,
                        void (*write)(struct report_output *output, void *context), void *context);
+
+/* These print the instants that a report used: below a table, which must have been flushed, and
+ * otherwise as a note. */
+void report_print_period(struct report_output *output, int64_t since_ms, int64_t until_ms,
+                         bool by_occurred);
+void report_print_instant(struct report_output *output, int64_t at_ms, bool by_occurred);
 
 void report_text(struct report_output *output, const char *text);
 void report_int(struct report_output *output, int64_t value);

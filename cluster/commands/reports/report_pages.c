@@ -61,7 +61,6 @@ static void write_footer(struct report_output *output, const struct report_view 
                          const hf_v1_get_report_response *page, uint64_t shown)
 {
     char first[READABLE_BYTES];
-    char second[READABLE_BYTES];
     /* A table always ends with a row of totals. CSV and JSON have that row only with --totals. */
     if (output->table != NULL || report_options.totals_only) {
         report_text(output, output->table != NULL ? "(total)" : "");
@@ -69,9 +68,9 @@ static void write_footer(struct report_output *output, const struct report_view 
     }
     if (output->table != NULL) {
         table_flush(output->table);
-        printf("\nPeriod: %s to %s%s\n", readable_local_time(page->since_ms, first),
-               readable_time(page->until_ms, second),
-               page->by_occurred ? ", by time of occurrence" : "");
+    }
+    report_print_period(output, page->since_ms, page->until_ms, page->by_occurred);
+    if (output->table != NULL) {
         report_explain_limit(shown, page->row_count);
         if (view->explain != NULL) {
             view->explain(page);

@@ -27,18 +27,23 @@ extern struct report_options {
     int time_basis;
 } report_options;
 
-#define REPORT_OPTIONS                                                                             \
-    PERIOD_OPTION_TABLE(report_options.period),                                                    \
-        WAREHOUSE_OPTION("warehouse", &report_options.request.warehouse,                           \
-                         "Only this warehouse (default: all)"),                                    \
+#define REPORT_SELECTION_OPTIONS                                                                   \
+    WAREHOUSE_OPTION("warehouse", &report_options.request.warehouse,                               \
+                     "Only this warehouse (default: all)"),                                        \
         ID_OPTION("sku-prefix", &report_options.request.sku_prefix, "TEXT",                        \
-                  "Only SKUs with this prefix"),                                                   \
+                  "Only SKUs with this prefix")
+
+#define REPORT_UNRANKED_OPTIONS                                                                    \
+    PERIOD_OPTION_TABLE(report_options.period), REPORT_SELECTION_OPTIONS,                          \
         NUMBER_OPTION("limit", &report_options.limit, "N", 0, INT32_MAX,                           \
                       "Maximum number of rows; 0 means all. Without it, a table has 20 rows",      \
                       .given = &report_options.has_limit),                                         \
-        FLAG_OPTION("ascending", &report_options.request.ascending, "Reverse the ranking"),        \
         FLAG_OPTION("totals", &report_options.totals_only, "Show only the row of totals",          \
                     .excludes = "limit")
+
+#define REPORT_OPTIONS                                                                             \
+    REPORT_UNRANKED_OPTIONS,                                                                       \
+        FLAG_OPTION("ascending", &report_options.request.ascending, "Reverse the ranking")
 
 #define REPORT_BY_OPTION                                                                           \
     CHOICE_OPTION("by", &report_options.time_basis, "BASIS", report_time_bases,                    \

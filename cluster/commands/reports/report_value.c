@@ -5,19 +5,14 @@
  * Units in transit are counted at their destination warehouse, in separate columns. The table
  * output format shows their sum in a separate row below the total.
  */
-#include <inttypes.h>
-
-#include "commands/import/table_input.h"
+#include "cost_file.h"
 #include "files/stock_keys.h"
 #include "in_transit.h"
 #include "output/readable.h"
 #include "report_pages.h"
-#include "unit_costs.h"
 
-static const char *costs_path;
-static struct table_input input = TABLE_INPUT_DEFAULTS;
-static int64_t at_ms;
-static struct unit_costs costs;
+static struct cost_file source = COST_FILE_DEFAULTS;
+static int64_t at_ms; /* 0 for now */
 
 struct amount {
     int64_t units;
@@ -83,7 +78,7 @@ static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse
         !bytes_begin_with(bytes_of_string(sku), bytes_of_string(filter->sku_prefix))) {
         return;
     }
-    bool has_cost = unit_costs_find(&costs, sku, &cost);
+    bool has_cost = unit_costs_find(&source.costs, sku, &cost);
     if (has_cost) {
         on_hand.value = cost * (uint64_t)on_hand.units;
         in_transit.value = cost * (uint64_t)in_transit.units;
@@ -233,6 +228,7 @@ static void write_levels(struct report_output *output, void *context)
                                               report_options.time_basis == REPORT_BY_OCCURRED,
                                           .warehouse = report_options.request.warehouse,
                                           .sku_prefix = report_options.request.sku_prefix};
+    int64_t valued_ms = at_ms != 0 ? at_ms : clock_wall_ms();
     (void)context;
     if (in_transit_read(&sum.transit, cli, &filter)) {
         add_levels(&sum, filter.by_occurred);
@@ -242,30 +238,24 @@ static void write_levels(struct report_output *output, void *context)
     }
     if (cli->exit_code == EXIT_CODE_DONE) {
         write_totals(&sum);
+        report_print_instant(output, valued_ms, filter.by_occurred);
+        cost_file_note_missing(&source, cli, sum.levels_without_cost);
     }
     in_transit_free(&sum.transit);
-    if (cli->exit_code == EXIT_CODE_DONE && sum.levels_without_cost > 0) {
-        stdout_flush();
-        cli_note(cli, "%s has no cost for %" PRIu64 " stock %s; the total leaves out their units",
-                 costs_path, sum.levels_without_cost,
-                 readable_plural(sum.levels_without_cost, "level", "levels"));
-    }
 }
 
-static bool read_costs(void)
+/* A month is valued in its last millisecond, or now if it has not ended. */
+static bool check_month(struct cli *cli)
 {
-    struct line_errors bad = {0};
-    struct table_file *file = table_input_open_or_fail(&input, cost_layouts);
-    if (file == NULL) {
+    int64_t since_ms;
+    int64_t until_ms;
+    if (!parse_period_options(cli, &report_options.period, &since_ms, &until_ms)) {
         return false;
     }
-    bool good = unit_costs_read(&costs, &input.import, file, &bad);
-    if (!good) {
-        import_refuse_file(&input.import, &bad);
+    if (until_ms != 0 && until_ms <= clock_wall_ms()) {
+        at_ms = until_ms - 1;
     }
-    line_errors_free(&bad);
-    table_file_close(file);
-    return good;
+    return true;
 }
 
 static void run(struct cli *cli)
@@ -278,11 +268,10 @@ static void run(struct cli *cli)
                                                    {"in_transit", "?>IN TRANSIT"},
                                                    {"in_transit_value", "?>TRANSIT VALUE"},
                                                    {NULL, NULL}};
-    if (table_input_begin(&input, cli, costs_path) && read_costs()) {
+    if (cost_file_read(&source, cli)) {
         report_output_run(cli, columns, write_levels, NULL);
     }
-    table_input_end(&input);
-    unit_costs_free(&costs);
+    cost_file_free(&source);
 }
 
 const struct subcommand report_value_subcommand = {
@@ -295,18 +284,18 @@ const struct subcommand report_value_subcommand = {
                "warehouses are shown separately, with their destination. On a busy cluster, use "
                "--at to value all stock levels at the same moment.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast report value --costs costs.csv --totals\n"
-                "holdfast report value --costs costs.csv --at today value.csv\n",
+                "holdfast report value --costs costs.csv --month 2026-12 value.csv\n",
     .options = OPTIONS(
-        TEXT_OPTION("costs", &costs_path, "COSTS", 4096, "The file of unit costs",
+        TEXT_OPTION("costs", &source.path, "COSTS", 4096, "The file of unit costs",
                     .required = true),
-        PAST_OPTION("at", &at_ms, "Value the stock at a past time, " MOMENT_HELP), REPORT_BY_OPTION,
-        WAREHOUSE_OPTION("warehouse", &report_options.request.warehouse,
-                         "Only this warehouse (default: all)"),
-        ID_OPTION("sku-prefix", &report_options.request.sku_prefix, "TEXT",
-                  "Only SKUs with this prefix"),
+        PAST_OPTION("at", &at_ms, "Value the stock at a past time, " MOMENT_HELP),
+        MONTH_OPTION(report_options.period,
+                     "Value the stock at the end of this month, such as 2026-12", .excludes = "at"),
+        REPORT_BY_OPTION, REPORT_SELECTION_OPTIONS,
         FLAG_OPTION("totals", &report_options.totals_only, "Show only the row of totals"),
-        TABLE_INPUT_OPTIONS(input)),
+        TABLE_INPUT_OPTIONS(source.input)),
     .timeout_ms = REPORT_TIMEOUT_MS,
+    .check = check_month,
     .reads = true,
     .run = run,
 };

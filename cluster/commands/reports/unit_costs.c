@@ -250,3 +250,12 @@ const char *money_text(money amount, char text[MONEY_TEXT_BYTES])
     }
     return at;
 }
+
+const char *signed_money_text(signed_money amount, char text[MONEY_TEXT_BYTES])
+{
+    size_t start = (size_t)(money_text(amount < 0 ? -(money)amount : (money)amount, text) - text);
+    if (amount < 0) {
+        text[--start] = '-';
+    }
+    return text + start;
+}

@@ -8,6 +8,7 @@
 #include "commands/import/import.h"
 
 __extension__ typedef unsigned __int128 money;
+__extension__ typedef __int128 signed_money;
 
 #define MONEY_TEXT_BYTES 48
 
@@ -29,5 +30,7 @@ void unit_costs_free(struct unit_costs *costs);
 /* Formats an amount with two decimals, or more if needed to keep it exact. Returns a pointer into
  * `text`. */
 const char *money_text(money amount, char text[MONEY_TEXT_BYTES]);
+/* Like money_text, for the value of a signed number of units or a sum of such values. */
+const char *signed_money_text(signed_money amount, char text[MONEY_TEXT_BYTES]);
 
 #endif
