@@ -22,22 +22,29 @@ struct caller *caller_new(struct bytes name)
     return caller;
 }
 
+static unsigned reading_needs(void)
+{
+    return BIT(NEED_READ) | BIT(NEED_ANY) | BIT(NEED_STATUS) | BIT(NEED_AVAILABILITY);
+}
+
 /* Returns the bit set of the needs that a role satisfies. */
 static unsigned needs_satisfied_by(enum access_need role)
 {
-    unsigned reading = BIT(NEED_READ) | BIT(NEED_ANY) | BIT(NEED_STATUS) | BIT(NEED_AVAILABILITY);
+    unsigned reading = reading_needs();
     switch (role) {
     case NEED_AVAILABILITY:
         return BIT(NEED_AVAILABILITY);
     case NEED_BACKUP:
         return BIT(NEED_BACKUP) | BIT(NEED_STATUS);
+    case NEED_READ:
+        return reading | BIT(NEED_UPLOAD);
     case NEED_RECORD:
         return reading | BIT(NEED_SELL) | BIT(NEED_RECORD);
     case NEED_STOCK:
-        return reading | BIT(NEED_STOCK) | BIT(NEED_RECORD);
+        return reading | BIT(NEED_STOCK) | BIT(NEED_RECORD) | BIT(NEED_UPLOAD);
     case NEED_ADMIN:
         return reading | BIT(NEED_SELL) | BIT(NEED_RECORD) | BIT(NEED_STOCK) | BIT(NEED_ADMIN) |
-               BIT(NEED_BACKUP);
+               BIT(NEED_BACKUP) | BIT(NEED_UPLOAD);
     default:
         return reading | BIT(role);
     }
@@ -63,7 +70,7 @@ static void add_grant(struct caller *caller, enum access_need role, struct bytes
     if ((role == NEED_ADMIN || role == NEED_BACKUP) && (!is_unscoped || channel.len != 0)) {
         return; /* these roles apply to the whole cluster and cannot be scoped */
     }
-    unsigned outside_channel = role == NEED_AVAILABILITY ? 0 : needs_satisfied_by(NEED_READ);
+    unsigned outside_channel = role == NEED_AVAILABILITY ? 0 : reading_needs();
     struct caller_grant grant = {
         .needs = is_in_effect ? needs_satisfied_by(role) : outside_channel,
         .prefix = caller->sku_prefixes.len,
@@ -79,6 +86,15 @@ static void add_grant(struct caller *caller, enum access_need role, struct bytes
     caller->needs |= needs_satisfied_by(role);
     caller->unscoped_needs |= is_unscoped ? grant.needs : 0;
     caller->sells_in_channel |= channel.len != 0 && role != NEED_AVAILABILITY;
+}
+
+void caller_deny(struct caller *caller, enum access_need need)
+{
+    caller->needs &= ~BIT(need);
+    caller->unscoped_needs &= ~BIT(need);
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        caller->grants[i].needs &= ~BIT(need);
+    }
 }
 
 void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,

@@ -66,6 +66,8 @@ void caller_grant(struct caller *caller, enum access_need role, struct bytes sku
  * no such limit. */
 void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                              uint32_t warehouse, struct bytes channel);
+/* Removes one permission from the grants that have been added so far. */
+void caller_deny(struct caller *caller, enum access_need need);
 
 /* Returns a new caller, with one reference, in which the grants for `channel` are in effect.
  * Returns NULL unless one of those grants needs the channel to satisfy `need`.

@@ -166,8 +166,14 @@ static struct caller *new_user_caller(const struct callers *callers, struct byte
     const struct users *users = &callers->config.users;
     struct caller *caller = caller_new(name);
     (void)users->grant(users->context, name, caller);
-    if (!bytes_equal(name, BYTES_LITERAL(ANONYMOUS_NAME))) {
+    bool is_anonymous = bytes_equal(name, BYTES_LITERAL(ANONYMOUS_NAME));
+    bool may_upload = !is_anonymous && caller_may(caller, NEED_UPLOAD);
+    if (!is_anonymous) {
         (void)users->grant(users->context, BYTES_LITERAL(ANONYMOUS_NAME), caller);
+    }
+    /* Letting everybody read must not expose the file parsers to everybody. */
+    if (!may_upload && !caller_may(caller, NEED_STOCK)) {
+        caller_deny(caller, NEED_UPLOAD);
     }
     return caller;
 }

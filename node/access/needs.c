@@ -21,7 +21,7 @@ static const struct {
 #undef X
         {"/grpc.reflection.v1." REFLECTION, NEED_READ},
     {"/grpc.reflection.v1alpha." REFLECTION, NEED_READ},
-    {READ_TABLE_PATH, NEED_STOCK},
+    {READ_TABLE_PATH, NEED_UPLOAD},
 };
 
 #define METHOD_COUNT (sizeof needs / sizeof needs[0])
@@ -59,6 +59,7 @@ const char *access_need_name(enum access_need need)
         [NEED_ADMIN] = "admin",         [NEED_ANY] = "read",
         [NEED_BACKUP] = "backup",       [NEED_STATUS] = "read",
         [NEED_RECORD] = "record",       [NEED_AVAILABILITY] = "availability",
+        [NEED_UPLOAD] = "read",
     };
     return names[need];
 }

@@ -21,6 +21,7 @@ enum access_need {
     NEED_STATUS,       /* list the members */
     NEED_RECORD,       /* set `force` on an order command */
     NEED_AVAILABILITY, /* GetAvailability and Identify */
+    NEED_UPLOAD,       /* have a file parsed for the console: an import, or the costs of a report */
     NEED_COUNT
 };
 

@@ -322,16 +322,16 @@ class Roles(AccessCase):
             headers["Authorization"] = f"Bearer {self.add_token(name)}"
         return Upload(self.cluster.nodes[0].client_address, b"print(json.dumps('read'))", headers)
 
-    def test_only_the_role_stock_may_upload(self) -> None:
+    def test_only_the_roles_read_and_stock_may_upload(self) -> None:
         for name, grant, code in (
             ("nobody", None, "unauthenticated"),
-            ("reader", Grant(role=Grant.READ), "permission_denied"),
             ("seller", Grant(role=Grant.SELL), "permission_denied"),
         ):
             with self.assertRaisesRegex(UploadError, code):
                 self.upload(name, grant).result()  # the answer comes before any content is sent
         self.assertEqual(started_readers(self.program), set())
         self.assertEqual(self.upload("keeper", Grant(role=Grant.STOCK, warehouse=2)).send().result(), "read")
+        self.assertEqual(self.upload("reader", Grant(role=Grant.READ, warehouse=2)).send().result(), "read")
 
 
 if __name__ == "__main__":

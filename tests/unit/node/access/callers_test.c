@@ -176,8 +176,10 @@ static void what_everybody_may_each_may(void **state)
     world->everybody_reads = true;
     assert_int_equal(ask(world, CREDENTIAL_NONE, "", &found), CALLER_FOUND);
     assert_true(caller_may_all(found, NEED_READ));
+    assert_false(caller_may(found, NEED_UPLOAD));
     assert_int_equal(ask(world, CREDENTIAL_CERTIFICATE, "eve", &found), CALLER_FOUND);
     assert_true(caller_may_all(found, NEED_READ));
+    assert_false(caller_may(found, NEED_UPLOAD));
 }
 
 static void make_token(const struct world *world, const char *payload, struct buffer *token)
