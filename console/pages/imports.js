@@ -1,12 +1,11 @@
-// Uploading files of stock levels, items, counts and costs, and undoing imports.
+// Uploading files of stock levels, items and counts, and undoing imports.
 import { itemColumn } from "../columns.js";
-import { el, fill } from "../dom.js";
-import { radioField, Slip } from "../forms/fields.js";
+import { el } from "../dom.js";
+import { radioField } from "../forms/fields.js";
 import { submitCountSheet } from "../imports/count_sheet.js";
 import { FileForm } from "../imports/file_form.js";
-import { stockValueSection } from "../imports/stock_value.js";
-import { snapshotOf } from "../imports/upload.js";
-import { action, heading, mark, primaryAction, section } from "../page.js";
+import { filePicker } from "../imports/file_picker.js";
+import { action, heading, mark, section } from "../page.js";
 import { mayStockSome } from "../scope.js";
 import { Table } from "../table.js";
 import { importFile } from "../tasks/imports.js";
@@ -61,20 +60,10 @@ export function importsPage() {
   );
   const leftovers = new Table("Changes not applied", leftoverColumns, ({ index }) => String(index), "");
   const outcome = section("Changes not applied", [leftovers.saver], leftovers.node);
-  const problem = el("p", { class: "told", role: "alert" });
-  const progress = el("small", { role: "status" });
-  const valuation = el("div");
   const purposes = radioField("Content of the file", "purpose", [
     ["import", "Stock and items"],
     ["count", "Count sheet"],
-    ["costs", "Unit costs"],
   ]);
-  const picker = el("input", {
-    type: "file",
-    accept: ".csv,.tsv,.txt,.xlsx,.json,.jsonl,.gz,text/csv",
-    hidden: true,
-    onchange: () => take(picker.files?.[0]),
-  });
 
   /** @param {import('../tasks/imports.js').Leftover[]} rows */
   function showLeftovers(rows) {
@@ -85,57 +74,26 @@ export function importsPage() {
   /** @param {File} file */
   async function open(file) {
     const { value } = /** @type {HTMLInputElement} */ (purposes.querySelector(":checked"));
-    const form = new FileForm(await snapshotOf(file), /** @type {import('../imports/upload.js').Purpose} */ (value));
+    const form = new FileForm(file, /** @type {import('../imports/upload.js').Purpose} */ (value));
     if (form.purpose === "count") {
       await submitCountSheet(form);
       return;
     }
     await form.read();
-    if (form.purpose === "costs") {
-      fill(valuation, stockValueSection(form));
-    } else {
-      importFile(form, showLeftovers);
-    }
+    importFile(form, showLeftovers);
   }
 
-  /** @param {File | undefined} file */
-  async function take(file) {
-    if (file === undefined || progress.textContent !== "") {
-      return;
-    }
-    fill(problem);
-    fill(progress, `Reading ${file.name}…`);
-    try {
-      await open(file);
-    } catch (error) {
-      fill(
-        problem,
-        error instanceof Slip ? error.message : `The file could not be read: ${/** @type {Error} */ (error).message}`,
-      );
-    }
-    fill(progress);
-    picker.value = ""; // so that the same file can be chosen again
-  }
-
-  const dropZone = el(
-    "div",
-    {
-      class: "card drop",
-      ondragover: (event) => event.preventDefault(),
-      ondrop: (event) => (event.preventDefault(), take(event.dataTransfer.files[0])),
-    },
-    el("h2", {}, "Import a file"),
-    el(
-      "p",
-      {},
-      "Use a CSV file or an Excel workbook (.xlsx) of up to 10,000 rows and 10,000 changes. A row's quantity, policy and name are one change each. You check the columns, and see a preview first.",
-    ),
-    purposes,
-    primaryAction("Choose a file", "n", () => picker.click()),
-    el("small", {}, "or drop it here"),
-    picker,
-    progress,
-    problem,
+  const dropZone = filePicker(
+    [
+      el("h2", {}, "Import a file"),
+      el(
+        "p",
+        {},
+        "Use a CSV file or an Excel workbook (.xlsx) of up to 10,000 rows and 10,000 changes. A row's quantity, policy and name are one change each. You check the columns, and see a preview first.",
+      ),
+      purposes,
+    ],
+    open,
   );
   outcome.hidden = true;
   return {
@@ -145,7 +103,6 @@ export function importsPage() {
       {},
       heading("Import"),
       dropZone,
-      valuation,
       outcome,
       section("Imports from this browser", [action("Undo by id", "u", () => undoImport())], imports.node),
     ),

@@ -1,5 +1,4 @@
 // A report: its filters, key figures, charts and rows. reports/kinds.js describes each.
-import { href } from "../address.js";
 import { CallError } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { filterForm, warehouseChoice } from "../filter.js";
@@ -8,12 +7,14 @@ import { action, heading, primaryAction, section } from "../page.js";
 import { applySuggestions, countClass } from "../reports/actions.js";
 import { DayChart, tile } from "../reports/charts.js";
 import { kinds, timeBasisChoice } from "../reports/kinds.js";
-import { incompleteNotice, periodChoice, periodOf, timeBasisText } from "../reports/period.js";
+import { incompleteNotice, periodChoice, periodOf, periodText, timeBasisText } from "../reports/period.js";
 import { readReport, readReportRows, ReportTimeout } from "../reports/reader.js";
+import { reportTabs } from "../reports/tabs.js";
 import { mayStockSome } from "../scope.js";
 import { Selection } from "../selection.js";
 import { EXPORT_ADVICE, Table } from "../table.js";
 import { elapsed, number } from "../words.js";
+import { valueReportPage } from "./value_report.js";
 
 /** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').GetReportResponse} Report */
@@ -22,23 +23,9 @@ import { elapsed, number } from "../words.js";
 const ROWS = 1000;
 const MAX_EXPORTED_ROWS = 100000;
 const USUAL_DAYS = 30;
-/** The filters that stay when another report is chosen. */
-const SHARED = ["days", "since", "until", "warehouse", "sku", "by"];
 
 /** @param {Row} row */
 const rowKey = (row) => `${row.warehouse} ${row.countId || row.sku}`;
-
-/** @param {Address} address @param {string} current */
-function tabs(address, current) {
-  const links = Object.entries(kinds).map(([name, { title }]) =>
-    el("a", { "aria-current": name === current && "page" }, title),
-  );
-  const update = () => {
-    const query = Object.fromEntries(SHARED.map((name) => [name, address.query.get(name) ?? ""]));
-    Object.keys(kinds).forEach((name, i) => (links[i].href = href(["reports", name], query)));
-  };
-  return { node: el("nav", { class: "tabs", "aria-label": "Reports" }, links), update };
-}
 
 /** @param {object} request */
 async function exportedRows(request) {
@@ -55,6 +42,9 @@ async function exportedRows(request) {
 
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function reportPage(address, again) {
+  if (address.path[1] === "value") {
+    return valueReportPage(address);
+  }
   const name = Object.hasOwn(kinds, address.path[1] ?? "") ? address.path[1] : "best-sellers";
   const kind = kinds[name];
   const { query } = address;
@@ -97,8 +87,8 @@ export function reportPage(address, again) {
     ...(kind.controls?.(address) ?? []),
     el("input", { ...prefix, placeholder: "SKU starts with", "aria-label": "SKU starts with" }),
   ]);
-  const basis = el("span");
-  const menu = tabs(address, name);
+  const [basis, period] = [el("span"), el("span")];
+  const menu = reportTabs(address, name);
   const daily = kind.daily && new DayChart(kind.daily.series);
   const dailyCard = daily && section(kind.daily?.title, [], daily.node);
   const [status, tiles, charts] = [
@@ -129,6 +119,7 @@ export function reportPage(address, again) {
     await table.show(report.rows);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     shown = report;
+    fill(period, periodText(report));
     const notice = report.totals && kind.notice?.(report.totals);
     fill(status, incompleteNotice(report), notice && el("p", { class: "trouble warn" }, notice));
     fill(
@@ -152,7 +143,7 @@ export function reportPage(address, again) {
       heading("Reports", table.saver, mayStockSome() && task),
       menu.node,
       el("div", { class: "toolbar" }, filter),
-      el("p", { class: "note" }, kind.about, " ", basis),
+      el("p", { class: "note" }, kind.about, " ", basis, " ", period),
       status,
       content,
     ),
@@ -166,11 +157,12 @@ export function reportPage(address, again) {
       timedOutRequest = "";
       if (JSON.stringify(asked) !== shownRequest) {
         fill(status, el("p", { class: "note busy" }, "Calculating… ", elapsed()));
+        fill(period);
         shownRequest = "";
         shown = undefined;
       }
       try {
-        const report = await readReport(asked, signal);
+        const report = await readReport(asked, signal, kind.hasSeparateTotals);
         shownRequest = JSON.stringify(asked);
         if (report !== shown) {
           await show(report, signal);

@@ -8,6 +8,7 @@ import { mark } from "../page.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, decimal, name, number, percent } from "../words.js";
 import { barList, salesSeries } from "./charts.js";
+import { movements } from "./movements.js";
 
 /** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../dom.js').Child} Child */
@@ -23,6 +24,7 @@ import { barList, salesSeries } from "./charts.js";
  * @property {string} about how to read it
  * @property {number} [days] the node's default period, if that is to be used; default: the last 30 whole days
  * @property {boolean} [isByOccurred] it always goes by the time of occurrence, so there is no choice
+ * @property {boolean} [hasSeparateTotals] its pages have no totals, which take another request
  * @property {(totals: Row) => string | false} [notice] a warning above the figures
  * @property {(address: Address) => HTMLElement[]} [controls]
  * @property {(query: URLSearchParams) => object} [request] the fields that its controls set
@@ -367,4 +369,5 @@ export const kinds = {
       units("Available now", "available", (row) => row.available),
     ],
   },
+  movements,
 };

@@ -1,11 +1,14 @@
 // The period of a report: whole days in the browser's time zone.
 import { el } from "../dom.js";
 import { ledgerNow } from "../live.js";
-import { dayText, time } from "../words.js";
+import { dayText, fullTimeText, time } from "../words.js";
 
 /** @typedef {import('../address.js').Address} Address */
 
 const CUSTOM = "custom";
+/** A calendar month takes the place of the number of days in the address. */
+const MONTH = /^(\d{4})-(0[1-9]|1[0-2])$/;
+const OFFERED_MONTHS = 13;
 
 /** The start of a day. @param {number | string} when @param {number} offset in days */
 function midnight(when, offset) {
@@ -27,7 +30,26 @@ export function periodOf(address, usualDays) {
   if (query.get("days") === CUSTOM) {
     return dayRange(address);
   }
+  const [, year, month] = (MONTH.exec(query.get("days") ?? "") ?? []).map(Number);
+  if (month) {
+    return { since: new Date(year, month - 1).toISOString(), until: new Date(year, month).toISOString() };
+  }
   return { since: midnight(ledgerNow(), 1 - (Number(query.get("days")) || usualDays)) };
+}
+
+/** The recent months, and the chosen one. @param {string} chosen */
+function monthOptions(chosen) {
+  const now = new Date(ledgerNow());
+  const recent = Array.from({ length: OFFERED_MONTHS }, (_, ago) =>
+    dayText(new Date(now.getFullYear(), now.getMonth() - ago).getTime()).slice(0, "2026-12".length),
+  );
+  return [...new Set(MONTH.test(chosen) ? [...recent, chosen] : recent)].map((value) =>
+    el(
+      "option",
+      { value, selected: value === chosen },
+      new Date(`${value}-15T12:00`).toLocaleDateString("en", { month: "long", year: "numeric" }),
+    ),
+  );
 }
 
 /** Controls for filterForm. @param {Address} address @param {number} usualDays */
@@ -56,11 +78,12 @@ export function periodChoice({ query }, usualDays) {
     days.map((count) =>
       el(
         "option",
-        { value: count, selected: count === (Number(chosen) || usualDays) && chosen !== CUSTOM },
+        { value: count, selected: count === (Number(chosen) || usualDays) && chosen !== CUSTOM && !MONTH.test(chosen) },
         `Last ${count} days`,
       ),
     ),
     el("option", { value: CUSTOM, selected: chosen === CUSTOM }, "Choose dates…"),
+    monthOptions(chosen),
   );
   return [select, ...dates];
 }
@@ -70,6 +93,10 @@ export const timeBasisText = (isByOccurred) =>
   isByOccurred
     ? "By time of occurrence: a sale that was reported late counts on the day when it was made."
     : "By booking time: a sale that was reported late counts on the day when it was booked.";
+
+/** The instants that a report used. @param {import('../messages.d.ts').GetReportResponse} report */
+export const periodText = ({ since, until }) =>
+  since && until ? `Period: ${fullTimeText(since)} to ${fullTimeText(until)}.` : "";
 
 /** Says so if the period reaches beyond the retained history. @param {import('../messages.d.ts').GetReportResponse} report */
 export function incompleteNotice({ incompleteUntil }) {

@@ -55,13 +55,18 @@ async function scan(request, signal) {
   }
 }
 
-/** @param {object} request @param {AbortSignal} [signal] @returns {Promise<Report>} */
-async function readNext(request, signal) {
+/** @param {object} request @param {boolean} addsTotals @param {AbortSignal} [signal] @returns {Promise<Report>} */
+async function readNext(request, addsTotals, signal) {
   signal?.throwIfAborted();
   const key = `${generation} ${JSON.stringify(request)}`;
   if (last?.key !== key || performance.now() > last.until) {
     const started = performance.now();
     const report = await scan(request, signal);
+    if (addsTotals) {
+      const { since, until } = report;
+      const { totals, rowCount } = await scan({ ...request, since, until, totalsOnly: true }, signal);
+      Object.assign(report, { totals, rowCount });
+    }
     const now = performance.now();
     last = { key, report, until: now + Math.min(Math.max(MIN_REUSE_MS, REUSE_FACTOR * (now - started)), MAX_REUSE_MS) };
   }
@@ -76,9 +81,9 @@ function enqueue(work) {
   return reply;
 }
 
-/** @param {object} request @param {AbortSignal} [signal] */
-export function readReport(request, signal) {
-  return enqueue(() => readNext(withinScope(request), signal));
+/** @param {object} request @param {AbortSignal} [signal] @param {boolean} [addsTotals] for a report whose pages have none */
+export function readReport(request, signal, addsTotals = false) {
+  return enqueue(() => readNext(withinScope(request), addsTotals, signal));
 }
 
 /**

@@ -73,6 +73,8 @@ VIEWS = {
     "reorder": ("reports/reorder", "All rows"),
     "accuracy": ("reports/accuracy?days=365", "All rows"),
     "rates": ("reports/rates", "All rows"),
+    "movements": ("reports/movements", "All rows"),
+    "value": ("reports/value", "Value the stock"),
     "move-form": ("stock/MUG-SAGE", "Time", "More actions", "Move"),
     "stock-actions": ("stock/MUG-SAGE", "Time", "More actions"),
     "export": ("stocks", "Cotton apron", "Export CSV"),

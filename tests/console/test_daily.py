@@ -41,7 +41,10 @@ PAGES = {
     "import": "Import",
     "nodes": "Commit index",
     "settings": "default_ttl",
-    **{f"reports/{name}": "All rows" for name in ("best-sellers", "turnover", "abc", "reorder", "accuracy", "rates")},
+    **{
+        f"reports/{name}": "All rows"
+        for name in ("best-sellers", "turnover", "abc", "reorder", "accuracy", "rates", "movements")
+    },
     "warehouses": "Hamburg",
 }
 

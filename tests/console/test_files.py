@@ -5,6 +5,7 @@ Each case has a new node, as it has for the command line in tests/integration/te
 """
 
 import base64
+import datetime
 import json
 import pathlib
 import re
@@ -28,7 +29,7 @@ from cluster import Cluster
 if browser.PROGRAM is None:
     harness.skip_program("Chromium is missing: apt-get install chromium, or name it in HOLDFAST_CHROMIUM")
 
-CONTENTS = {"import": "Stock and items", "count": "Count sheet", "costs": "Unit costs"}
+CONTENTS = {"import": "Stock and items", "count": "Count sheet"}
 LIST_OPTIONS = ("map", "ignore", "location", "skip-rows")
 # The console asks about one column at a time.
 EARLIER_ANSWERS = {"console-chinese-heads": ("--ignore", "锁定Qty")}
@@ -94,7 +95,10 @@ class Uploading(harness.TestCase):
     def choose(self, content: bytes, kind: str = "import") -> None:
         path = harness.WORK.new("file") / "upload"
         path.write_bytes(content)
-        self.user.choose(CONTENTS[kind], "main")
+        if kind == "costs":
+            self.user.visit("#/reports/value", "Value the stock")
+        else:
+            self.user.choose(CONTENTS[kind], "main")
         self.user.choose_file("Choose a file", path)
 
     def upload(self, content: bytes, kind: str = "import") -> None:
@@ -471,6 +475,28 @@ class Scoped(Uploading, AccessCase):
         self.set_user("ray", Grant(role=Grant.READ))
         self.open_console(token=self.add_token("ray"), text="Not available with your role")
         self.assertEqual(self.user.buttons(), [])
+
+
+class Reader(Uploading, AccessCase):
+    size = 1
+
+    def test_a_reader_closes_a_month_in_one_warehouse(self) -> None:
+        self.environment = {"HOLDFAST_TOKEN": self.admin}
+        self.holdfast("import", "-", stdin=text("sku,warehouse,on_hand", "CUP,3,10", "CUP,4,500"))
+        for warehouse, reason in ((3, "DAMAGE"), (4, "THEFT")):
+            self.holdfast("stock", "adjust", "CUP", -2, "--warehouse", warehouse, "--reason", reason)
+        self.set_user("rita", Grant(role=Grant.READ, warehouse=3))
+        self.open_console(width=390, token=self.add_token("rita"), text="Not available with your role")
+        self.user.visit("#/reports/movements", "Closing stock 8")
+        today = datetime.datetime.now().astimezone()
+        self.user.select("days", f"{today:%B %Y}", "main")
+        self.user.sees(f"Period: {today:%Y-%m}-01 00:00")
+        self.user.sees("Adjustments by reason DAMAGE")
+        self.assertNotIn("THEFT", self.page.text("main"))
+        self.assertEqual(self.user.problems(), [])
+        self.upload(text("sku,cost", "CUP,1.5"), "costs")
+        self.user.press("Calculate")
+        self.user.sees("The total is 12.00, without units in transit. It covers only the stock that your roles allow.")
 
 
 if __name__ == "__main__":

@@ -4,11 +4,13 @@ import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { notForImportColumn } from "../exports.js";
 import { Slip } from "../forms/fields.js";
+import { ledgerNow } from "../live.js";
 import { primaryAction, section } from "../page.js";
 import { readAll } from "../paging.js";
+import { mayRead } from "../scope.js";
 import { Table } from "../table.js";
 import { keyText } from "../tasks/levels.js";
-import { counted } from "../words.js";
+import { counted, fullTimeText } from "../words.js";
 
 /** @typedef {{sku: string, warehouse: number, onHand: number, cost?: bigint, value?: bigint}} Valued */
 
@@ -47,7 +49,7 @@ const columns = [
   notForImportColumn,
 ];
 
-/** @param {import('./upload.js').CostRow[]} costs @returns {Promise<Valued[]>} */
+/** @param {import('../imports/upload.js').CostRow[]} costs @returns {Promise<Valued[]>} */
 async function valuedLevels(costs) {
   const costOf = new Map(costs.map(({ sku, cost }) => [sku, millionthsOf(cost)]));
   /** @type {{rows: import('../messages.d.ts').Stock[], next: string}} */
@@ -63,15 +65,16 @@ async function valuedLevels(costs) {
     });
 }
 
-/** @param {Valued[]} levels */
-function totalText(levels) {
+/** @param {Valued[]} levels @param {number} when */
+function totalText(levels, when) {
   const total = levels.reduce((sum, { value = 0n }) => sum + value, 0n);
   const unknown = levels.filter(({ cost }) => cost === undefined).length;
   const omission = unknown > 0 ? ` It leaves out ${counted(unknown, "stock level")} without a cost.` : "";
-  return `The total is ${moneyText(total)}, without units in transit.${omission}`;
+  const scope = mayRead("", 0) ? "" : " It covers only the stock that your roles allow.";
+  return `The total is ${moneyText(total)}, without units in transit.${omission}${scope} As of ${fullTimeText(when)}.`;
 }
 
-/** A card that shows how the file is read, and then the values. @param {import('./file_form.js').FileForm} form has read its file */
+/** A card that shows how the file is read, and then the values. @param {import('../imports/file_form.js').FileForm} form has read its file */
 export function stockValueSection(form) {
   const table = new Table("Stock value", columns, keyText, "Nothing is on hand.");
   const problem = el("p", { class: "told", role: "alert" });
@@ -79,9 +82,10 @@ export function stockValueSection(form) {
   const calculate = async () => {
     fill(problem);
     try {
+      const when = ledgerNow();
       const levels = await valuedLevels((await form.rows()).costs ?? []);
       await table.show(levels);
-      fill(result, el("p", { class: "toolbar", role: "status" }, totalText(levels), table.saver), table.node);
+      fill(result, el("p", { class: "toolbar", role: "status" }, totalText(levels, when), table.saver), table.node);
     } catch (error) {
       if (!(error instanceof Slip || error instanceof CallError)) {
         throw error;

@@ -1,0 +1,33 @@
+// The report of the stock's value, for which the user chooses a file of unit costs.
+import { el, fill } from "../dom.js";
+import { filePicker } from "../imports/file_picker.js";
+import { FileForm } from "../imports/file_form.js";
+import { heading } from "../page.js";
+import { stockValueSection } from "../reports/stock_value.js";
+import { reportTabs } from "../reports/tabs.js";
+
+/** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
+export function valueReportPage(address) {
+  const menu = reportTabs(address, "value");
+  const valuation = el("div");
+  const picker = filePicker(
+    [
+      el("h2", {}, "Value the stock"),
+      el(
+        "p",
+        {},
+        "The ledger holds no prices. Use a CSV file or an Excel workbook (.xlsx) with the columns sku and unit_cost. The costs are not stored.",
+      ),
+    ],
+    async (file) => {
+      const form = new FileForm(file, "costs");
+      await form.read();
+      fill(valuation, stockValueSection(form));
+    },
+  );
+  return {
+    title: "Value",
+    node: el("div", {}, heading("Reports"), menu.node, valuation, picker),
+    refresh: async () => menu.update(),
+  };
+}
