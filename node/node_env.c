@@ -17,7 +17,7 @@
  *   receiving a snapshot, checking the disk space and updating the log mark (storage/log_mark.h),
  *   plus LIMIT_CHECKPOINT_READERS, and LIMIT_VIEW_READS for each enum view_kind
  * - the RPC server: LIMIT_POOL_JOBS
- * - the scrubber and Verify: one disk scan each
+ * - the scrubber and Verify: one disk scan each, in place of which the scrubber may run its audit
  * - ReadLog: one read
  * - prefetching for entries: LIMIT_PREFETCH_PARTS
  * - the console's uploads: TABLE_UPLOADS

@@ -337,8 +337,8 @@ const struct option_row option_table[OPTION_COUNT] = {
                                .high = UINT64_C(1) << 40,
                                .initial = UINT64_C(24) * 3600 * 1000,
                                .default_text = "24h",
-                               .help = "interval between checksum scans of all data files; a plain "
-                                       "number means milliseconds; 0 disables the scrubber",
+                               .help = "interval between checks of all data files and records; a "
+                                       "plain number means milliseconds; 0 disables the scrubber",
                                .reloads = true},
     [OPTION_SCRUB_RATE] = {.name = "scrub-rate",
                            .value = "BYTES",

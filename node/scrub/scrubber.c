@@ -16,8 +16,8 @@
 #define NOTE_NAME     "scrub"
 #define RECORD_FORMAT 1u
 #define SAVE_MS       5000u
-/* Delay before the first pass. A node that has just started needs its disk bandwidth to catch
- * up. */
+/* Delay before the first pass or audit, unless the interval is shorter. A node that has just
+ * started needs its disk bandwidth to catch up. */
 #define START_DELAY_MS 60000u
 
 static int64_t wall_ms(const struct scrubber *scrubber)
@@ -129,6 +129,7 @@ static void end_pass(struct scrubber *scrubber)
         scrubber->record.completed_ms = wall_ms(scrubber);
     }
     disk_scan_free(&scrubber->scan);
+    scrubber->has_ended_pass = true;
     save(scrubber);
 }
 
@@ -155,16 +156,25 @@ static void on_step(struct disk_scan *scan)
     }
 }
 
-/* Returns true if a pass should begin or resume. No pass runs until the node has been up for
- * START_DELAY_MS or for the interval, whichever is shorter. */
+/* Returns true if a pass should begin or resume. */
 static bool is_pass_due(const struct scrubber *scrubber, uint64_t interval_ms)
 {
-    uint64_t up_ms = core_now_ms(scrubber->core) - scrubber->opened_ms;
     /* since_ms is negative if the wall clock was set back. A pass is then due at once, so that a
      * clock change cannot postpone scrubbing. */
     int64_t since_ms = wall_ms(scrubber) - scrubber->record.begun_ms;
-    return (up_ms >= START_DELAY_MS || up_ms >= interval_ms) &&
-           (scrubber->record.is_in_pass || since_ms < 0 || (uint64_t)since_ms >= interval_ms);
+    return scrubber->record.is_in_pass || since_ms < 0 || (uint64_t)since_ms >= interval_ms;
+}
+
+/* Plans and starts the audits between two passes. Returns true while one is running. */
+static bool run_audit(struct scrubber *scrubber, uint64_t interval_ms, uint64_t rate_bytes)
+{
+    struct core *core = scrubber->core;
+    bool is_new_state = scrubber->audits.planned_generation != core->state_generation;
+    if (scrubber->has_ended_pass || (is_new_state && !is_pass_due(scrubber, interval_ms))) {
+        scrubber->has_ended_pass = false;
+        audit_schedule_plan(&scrubber->audits, core, interval_ms, rate_bytes);
+    }
+    return audit_schedule_run(&scrubber->audits, core, rate_bytes);
 }
 
 static void begin_pass(struct scrubber *scrubber)
@@ -183,8 +193,11 @@ static void begin_pass(struct scrubber *scrubber)
 void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t rate_bytes)
 {
     uint64_t now_ms = core_now_ms(scrubber->core);
-    if (interval_ms == 0 || scrubber->is_busy || !core_is_working(scrubber->core) ||
-        core_is_halted(scrubber->core)) {
+    if (interval_ms == 0) {
+        digest_audit_cancel(scrubber->core);
+        return;
+    }
+    if (scrubber->is_busy || !core_is_working(scrubber->core) || core_is_halted(scrubber->core)) {
         return;
     }
     /* Limit the read rate by spacing the steps. For example, at 1 MiB per second, if a step reads 4
@@ -194,7 +207,10 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
         return;
     }
     if (scrubber->scan.core == NULL) { /* no pass is running */
-        if (!is_pass_due(scrubber, interval_ms)) {
+        uint64_t up_ms = now_ms - scrubber->opened_ms;
+        bool is_starting = up_ms < START_DELAY_MS && up_ms < interval_ms;
+        if (is_starting || run_audit(scrubber, interval_ms, rate_bytes) ||
+            !is_pass_due(scrubber, interval_ms)) {
             return;
         }
         begin_pass(scrubber);

@@ -6,11 +6,15 @@
  * begins, and --scrub-rate limits the bytes that it reads per second. The position is saved in the
  * data directory every few seconds, and a restart resumes from it.
  *
+ * An audit of the records (audit_schedule.h) follows each pass. One also follows a start and the
+ * installation of another node's state. Passes and audits never overlap.
+ *
  * Threads: event loop only.
  */
 #ifndef NODE_SCRUB_SCRUBBER_H
 #define NODE_SCRUB_SCRUBBER_H
 
+#include "audit_schedule.h"
 #include "disk_scan.h"
 
 /* The scrubber's persistent state. Times are Unix milliseconds, and 0 means never. */
@@ -25,11 +29,13 @@ struct scrub_record {
 struct scrubber {
     struct disk_scan scan; /* must be the first member; scan.core is NULL between passes */
     struct pool_work save;
+    struct audit_schedule audits;
     struct core *core;
     struct scrub_record record;
     uint64_t read_bytes; /* total since the node started */
 
-    bool is_busy; /* a step or a save is running in the thread pool */
+    bool has_ended_pass; /* and its audit is not planned yet */
+    bool is_busy;        /* a step or a save is running in the thread pool */
     /* Times on the monotonic clock. */
     uint64_t opened_ms;
     uint64_t step_begun_ms;
@@ -44,7 +50,7 @@ struct scrubber {
 };
 
 void scrubber_open(struct scrubber *scrubber, struct core *core);
-/* Frees the scrubber. No step or save may be running in the thread pool. */
+/* Frees the scrubber. No step, save or audit may be running in the thread pool. */
 void scrubber_close(struct scrubber *scrubber);
 /* Starts the next step if it is due. An interval of 0 pauses the scrubber. */
 void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t rate_bytes);

@@ -268,7 +268,9 @@ static void write_state(const struct metrics *metrics, struct metrics_text *text
         digests.compared_index);
     metric_gauge(text, "holdfast_audit_violations",
                  "Invariant violations found by the last audit of this node's state.",
-                 metrics->verify->violations);
+                 metrics->verify->audited_generation == metrics->peers->core->state_generation
+                     ? metrics->verify->violations
+                     : 0);
     metric_gauge_ms(text, "holdfast_audit_timestamp_seconds",
                     "Unix time of the last state audit by this process; 0 if never.",
                     metrics->verify->audited_ms);
@@ -317,8 +319,23 @@ static void write_damage(const struct metrics *metrics, struct metrics_text *tex
                  "1 if this node has voted on an older copy of its data directory, so that "
                  "acknowledged writes may be lost.",
                  core->log_tail.has_possible_loss);
+    metric_gauge(text, "holdfast_digest_mismatch",
+                 "1 if the records of this node do not match their digest.",
+                 damage_is_mismatch(core));
+    metric_counter(text, "holdfast_digest_mismatches_total",
+                   "Times the records were found not to match their digest.",
+                   core->damages.mismatches);
+    metric_counter(
+        text, "holdfast_digest_audits_total",
+        "Comparisons of all records with their digest, by the scrubber or a verification.",
+        core->digest_audits.completed);
+    metric_gauge_ms(
+        text, "holdfast_digest_audit_timestamp_seconds",
+        "When this process last compared all records with their digest; Unix time, 0 if never.",
+        core->digest_audits.completed_ms);
     metric_counter(text, "holdfast_scrub_read_bytes_total", "Bytes that the scrubber has read.",
-                   metrics->scrubber->read_bytes);
+                   metrics->scrubber->read_bytes +
+                       atomic_load(&metrics->scrubber->audits.read_bytes));
     metric_gauge_ms(text, "holdfast_scrub_interval_seconds",
                     "The configured time between scrubber passes; 0 if the scrubber is off.",
                     (int64_t)metrics->peers->options->scrub_interval_ms);

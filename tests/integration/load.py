@@ -122,6 +122,10 @@ class Load:
 
     def check(self, case):
         """Everything that was acknowledged is there, once. A client finishes the order it is at before it stops, so nothing is in doubt."""
+        self.check_acknowledged(case)
+        self.cluster.check_sound()
+
+    def check_acknowledged(self, case):
         case.assertEqual(self.failures, [])
         stubs = self.cluster.leader().stubs
         orders = {order: line for told in self.told for order, line in told.items()}
@@ -151,7 +155,6 @@ class Load:
                 case.assertEqual((row.on_hand_before, row.reserved_before), (on_hand, held_now), row)
                 on_hand, held_now = row.on_hand_after, row.reserved_after
             case.assertEqual((on_hand, held_now), (stock.on_hand, stock.reserved))
-        self.cluster.check_sound()
 
 
 def filling(case, cluster, commands=2000, nodes=None):

@@ -1,12 +1,13 @@
 /*
  * spoil_state.c - what no program should do: changes a record of a node's state behind its back.
  *
- *     spoil_state DATABASE [--keep-digest]
+ *     spoil_state DATABASE [--keep-digest | --remove]
  *
  * The first stock of the database (a node's state.<n>, the node stopped) gets one unit more. With
  * --keep-digest the digest that the node keeps is changed in step, as if the node had come to this
- * state by applying an entry in another way than the others. Goes through RocksDB and not through
- * storage/, which writes nothing without an entry of the log. Exit 0 if it is done, else 1.
+ * state by applying an entry in another way than the others. With --remove the stock is deleted
+ * instead. Goes through RocksDB and not through storage/, which writes nothing without an entry of
+ * the log. Exit 0 if it is done, else 1.
  */
 #include <rocksdb/c.h>
 #include <stdio.h>
@@ -31,6 +32,7 @@ struct change {
     struct buffer key;
     struct buffer before;
     struct buffer after;
+    bool is_removal;
 };
 
 static bool find_stock(rocksdb_t *db, struct change *change, struct error *error)
@@ -96,8 +98,12 @@ static bool write_change(rocksdb_t *db, const struct change *change, bool keep_d
                          struct error *error)
 {
     rocksdb_writebatch_t *batch = rocksdb_writebatch_create();
-    rocksdb_writebatch_put(batch, (char *)change->key.data, change->key.len,
-                           (char *)change->after.data, change->after.len);
+    if (change->is_removal) {
+        rocksdb_writebatch_delete(batch, (char *)change->key.data, change->key.len);
+    } else {
+        rocksdb_writebatch_put(batch, (char *)change->key.data, change->key.len,
+                               (char *)change->after.data, change->after.len);
+    }
     bool ok = !keep_digest || digest_in_step(db, change, batch, error);
     if (ok) {
         char *words = NULL;
@@ -120,12 +126,12 @@ static bool write_change(rocksdb_t *db, const struct change *change, bool keep_d
 
 int main(int argc, char **argv)
 {
-    struct change change = {.key = {0}};
+    struct change change = {.is_removal = argc == 3 && strcmp(argv[2], "--remove") == 0};
     struct error error;
     char *words = NULL;
     bool keep_digest = argc == 3 && strcmp(argv[2], "--keep-digest") == 0;
-    if (argc < 2 || argc > 3 || (argc == 3 && !keep_digest)) {
-        return fail("usage", "spoil_state DATABASE [--keep-digest]");
+    if (argc < 2 || argc > 3 || (argc == 3 && !keep_digest && !change.is_removal)) {
+        return fail("usage", "spoil_state DATABASE [--keep-digest | --remove]");
     }
     rocksdb_options_t *options = rocksdb_options_create();
     rocksdb_block_based_table_options_t *table = rocksdb_block_based_options_create();

@@ -14,11 +14,11 @@ FIXTURES = harness.SOURCES / "tests" / "fixtures" / "lost_tables"
 
 
 class LostTables(StoredCase, ReadErrorCase):
-    def open_stored(self, name):
+    def open_stored(self, name, *flags):
         """Returns the damaged node, and the contents of its tables before it started."""
         directory = self.unpack(FIXTURES / f"{name}.tar.xz")
         self.reserve_port()
-        cluster = self.new_cluster(3, election_timeout_ms=1000, program=harness.HOLDFASTD_NEXT)
+        cluster = self.new_cluster(3, election_timeout_ms=1000, program=harness.HOLDFASTD_NEXT, flags=flags)
         for node in cluster.nodes:
             node.data, node.told = directory / node.data.name, []
             node.peer_address = f"127.0.0.1:{PORT + 2 + node.id}"
@@ -30,7 +30,7 @@ class LostTables(StoredCase, ReadErrorCase):
         return cluster.nodes[0], tables
 
     def test_the_node_keeps_a_lost_table_and_verify_names_it(self):
-        node, tables = self.open_stored("one")
+        node, tables = self.open_stored("one", "--scrub-interval", 0)
         self.cluster.wait_settled()
         (warning,) = node.log_events("lost-table")
         (kept,) = node.data.glob("lost-state.*.sst")
@@ -48,6 +48,13 @@ class LostTables(StoredCase, ReadErrorCase):
         self.assertEqual(node.log_events("lost-table"), [warning])
         verified = self.holdfast(self.cluster, "cluster", "verify", "-o", "json", status=1)
         self.assertEqual(json.loads(verified.stdout.splitlines()[-1])["wrong"], [node.id])
+
+    def test_the_scrubber_finds_the_lost_records_and_the_node_repairs_itself(self):
+        node, _ = self.open_stored("one", "--scrub-interval", "1s")
+        wait_until(lambda: node.log_events("repaired"), lambda: f"not repaired: {node.log_events()[-3:]}", 60)
+        self.lead(node)
+        self.assert_sold_out("rare")
+        self.assert_equal_states()
 
     def test_a_node_that_has_lost_two_tables_repairs_itself(self):
         """The second table is in level 0, from which it cannot be removed."""

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
 import released
@@ -25,6 +26,7 @@ CORRECTED = {
 # From ledger version 5 on, an outage of over a minute postpones the expiry of a pending adjustment.
 POSTPONED = re.compile("^ends_at$")
 NOT_POSTPONING = ("124d93f", "71cdb36", "5a1dc35")
+SCRUBBING = {"HOLDFAST_SCRUB_INTERVAL": "200ms", "HOLDFAST_SCRUB_RATE": "1GiB"}
 
 
 def releases_with(name):
@@ -32,6 +34,15 @@ def releases_with(name):
 
 
 class StoredData(StoredCase):
+    def assert_audits_find_nothing(self, endpoints):
+        def metric(endpoint, name):
+            with urllib.request.urlopen(f"http://{endpoint}/metrics", timeout=seconds(10)) as page:
+                return int(re.search(rf"^holdfast_digest_{name} (\d+)$", page.read().decode(), re.MULTILINE)[1])
+
+        for endpoint in endpoints.split(","):
+            harness.wait_until(lambda each=endpoint: metric(each, "audits_total") > 0, "no audit ends", 60, 0.05)
+            self.assertEqual(metric(endpoint, "mismatches_total"), 0)
+
     def assert_same_answers(self, fixture, endpoints):
         environment = {**os.environ, "PATH": f"{HOLDFAST.parent}:{os.environ['PATH']}", "HOLDFAST_ENDPOINTS": endpoints}
         command = ["bash", fixture / "answers.sh"]
@@ -51,6 +62,7 @@ class StoredData(StoredCase):
             )
             difference = released.difference(stored, json.loads(now), varies)
             self.assertIsNone(difference, f"\nwas: {was}\nnow: {now}")
+        self.assert_audits_find_nothing(endpoints)
         verified = harness.holdfast("cluster", "verify", endpoints=endpoints)
         self.assertEqual(verified.returncode, 0, verified.stdout + verified.stderr)
 
@@ -62,7 +74,7 @@ class StoredData(StoredCase):
             [HOLDFAST, "playground", "--dir", directory / "pg", "--port", PORT, "--holdfastd", HOLDFASTD_NEXT],
             stdout=subprocess.PIPE,
             text=True,
-            env={**os.environ, **self.clock_of(fixture), "HOLDFAST_ELECTION_TIMEOUT_MS": "3000"},
+            env={**os.environ, **self.clock_of(fixture), **SCRUBBING, "HOLDFAST_ELECTION_TIMEOUT_MS": "3000"},
         )
         self.addCleanup(playground.communicate)
         self.addCleanup(playground.terminate)
@@ -86,7 +98,7 @@ class StoredData(StoredCase):
         run = subprocess.run([HOLDFASTD, "--restore", backup, *place], capture_output=True, text=True, check=False)
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
         node.told = []
-        node.environment = self.clock_of(fixture)
+        node.environment = {**self.clock_of(fixture), **SCRUBBING}
         node.start()
         cluster.wait_ready()
         self.assert_same_answers(fixture, cluster.endpoints)
