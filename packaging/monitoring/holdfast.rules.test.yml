@@ -49,6 +49,9 @@ tests:
       - {series: 'holdfast_damage_repaired_total{job="holdfast", instance="a", kind="state"}', values: "1x360"}
       - {series: 'holdfast_scrub_timestamp_seconds{job="holdfast", instance="a"}', values: "1x360"}
       - {series: 'holdfast_scrub_interval_seconds{job="holdfast", instance="a"}', values: "86400x360"}
+      - {series: 'holdfast_digest_audit_timestamp_seconds{job="holdfast", instance="a"}', values: "1x360"}
+      - {series: 'holdfast_digest_mismatch{job="holdfast", instance="a"}', values: "0x360"}
+      - {series: 'holdfast_digest_mismatches_total{job="holdfast", instance="a"}', values: "1x360"}
       - {series: 'holdfast_audit_violations{job="holdfast", instance="a"}', values: "0x360"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="OVERCOMMITTED"}', values: "3x360"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="UNUSUAL"}', values: "3x360"}
@@ -195,6 +198,11 @@ tests:
       - {series: 'holdfast_damage_repaired_total{job="holdfast", instance="a", kind="log"}', values: "0x60 1x59"}
       - {series: 'holdfast_scrub_timestamp_seconds{job="holdfast", instance="a"}', values: "1x120"}
       - {series: 'holdfast_scrub_interval_seconds{job="holdfast", instance="a"}', values: "1x120"}
+      - {series: 'holdfast_scrub_interval_seconds{job="holdfast", instance="b"}', values: "1x120"}
+      - {series: 'holdfast_digest_audit_timestamp_seconds{job="holdfast", instance="b"}', values: "1x120"}
+      - {series: 'holdfast_digest_mismatch{job="holdfast", instance="a"}', values: "1x120"}
+      - {series: 'holdfast_digest_mismatch{job="holdfast", instance="b"}', values: "0x120"}
+      - {series: 'holdfast_digest_mismatches_total{job="holdfast", instance="b"}', values: "0x100 1x20"}
       - {series: 'holdfast_audit_violations{job="holdfast", instance="a"}', values: "2x120"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="OVERCOMMITTED"}', values: "0x110 1x10"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="b", kind="OVERCOMMITTED"}', values: "0x110 1x10"}
@@ -243,6 +251,9 @@ tests:
           - {labels: '{alertname="HoldfastDiskDamaged", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastDamageRepaired", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastScrubOverdue", instance="a"}', value: 1}
+          - {labels: '{alertname="HoldfastScrubOverdue", instance="b"}', value: 1}
+          - {labels: '{alertname="HoldfastWrongRecords", instance="a"}', value: 1}
+          - {labels: '{alertname="HoldfastWrongRecords", instance="b"}', value: 1}
           - {labels: '{alertname="HoldfastStatesDiffer", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastAuditFailed", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastStockOvercommitted"}', value: 1}

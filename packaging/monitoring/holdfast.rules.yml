@@ -261,7 +261,17 @@ groups:
         annotations:
           summary: "{{ $labels.file }} on {{ $labels.instance }} is damaged and not repaired yet"
           description: "{{ $labels.message }}. Run holdfast cluster status to see the state of the repair."
-          runbook: docs/operating/disks.md#detecting-damage
+          runbook: docs/operating/repair.md#detecting-damage
+
+      - alert: HoldfastWrongRecords
+        expr: holdfast_digest_mismatch == 1 or increase(holdfast_digest_mismatches_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found that its records do not match their digest"
+          description: >-
+            The node repairs itself if another member is sound. If it was ever the leader, it may have sold units
+            twice. Run holdfast cluster verify, and reconcile your orders.
+          runbook: docs/operating/repair.md#wrong-records
 
       - alert: HoldfastDamageRepaired
         expr: increase(holdfast_damage_repaired_total[1h]) > 0
@@ -285,13 +295,15 @@ groups:
           runbook: docs/operating/disks.md#listing-lost-orders
 
       - alert: HoldfastScrubOverdue
-        expr: time() - (holdfast_scrub_timestamp_seconds > 0) > 3 * (holdfast_scrub_interval_seconds > 0)
+        expr: >-
+          time() - (holdfast_scrub_timestamp_seconds > 0) > 3 * (holdfast_scrub_interval_seconds > 0)
+          or time() - (holdfast_digest_audit_timestamp_seconds > 0) > 3 * (holdfast_scrub_interval_seconds > 0)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "the scrubber of {{ $labels.instance }} has not completed a pass for three intervals"
+          summary: "the scrubber of {{ $labels.instance }} has not completed a pass or an audit for three intervals"
           description: "Damage may go unnoticed. Look for scrub warnings in the node's log, or raise scrub-rate."
-          runbook: docs/operating/disks.md#detecting-damage
+          runbook: docs/operating/repair.md#detecting-damage
 
       - alert: HoldfastStatesDiffer
         expr: holdfast_states_differ == 1
@@ -299,7 +311,7 @@ groups:
         annotations:
           summary: "the nodes' states differ, and no majority agrees"
           description: "The cluster cannot determine which state is correct. Run holdfast cluster verify."
-          runbook: docs/operating/disks.md#diverged-state
+          runbook: docs/operating/repair.md#diverged-state
 
       - alert: HoldfastAuditFailed
         expr: holdfast_audit_violations > 0
@@ -307,7 +319,7 @@ groups:
         annotations:
           summary: "the state of {{ $labels.instance }} has {{ $value }} invariant violations"
           description: "The node may report wrong stock levels. Run holdfast cluster verify to list the violations."
-          runbook: docs/operating/disks.md#diverged-state
+          runbook: docs/operating/repair.md#diverged-state
 
       - alert: HoldfastStockOvercommitted
         expr: max by (job) (increase(holdfast_stock_changes_total{kind="OVERCOMMITTED"}[1h])) > 0
