@@ -10,6 +10,9 @@
  * the states are compared. The exception is a run that injected bit flips, in which states may
  * diverge.
  *
+ * Records that do not match their digest are a violation in any run, although the node repairs
+ * them. A long run in which no scrubber has completed such an audit has the verdict unknown.
+ *
  * A node that stops after a disk failure logs none of these messages, so that is not a violation.
  */
 #include <dirent.h>
@@ -52,10 +55,17 @@ static const char *const divergence_messages[] = {
     "and no majority of the voters agrees",
 };
 
+/* From node/core/repair/damage.h and node/scrub/audit_schedule.c. */
+#define MISMATCH_MESSAGE "the records of the state do not match its digest"
+#define AUDIT_EVENT      "\"event\":\"audited\""
+/* The scrubbers of a run begin a pass every few seconds. */
+#define AUDIT_EXPECTED_AFTER_NS INT64_C(30000000000)
+
 struct scan {
     struct check *check;
     int64_t files;
     int64_t lines;
+    int64_t audits;
     bool has_bit_flips; /* the run injected bit flips, so states may diverge */
 };
 
@@ -71,7 +81,7 @@ static bool has_failure_message(const struct scan *scan, const char *line)
             return true;
         }
     }
-    return false;
+    return strstr(line, MISMATCH_MESSAGE) != NULL;
 }
 
 static bool has_flips(const struct history *history)
@@ -106,6 +116,7 @@ static void scan_file(struct scan *scan, const char *path)
                 line[i] = ' ';
             }
         }
+        scan->audits += strstr(line, AUDIT_EVENT) != NULL;
         if (has_failure_message(scan, line)) {
             line[strcspn(line, "\n")] = '\0';
             check_invalid(scan->check, CHECK_NAMES_NONE, "%s, line %" PRId64 ": %.200s", path,
@@ -160,6 +171,10 @@ void check_logs(struct check *check, const struct history *history, const char *
     if (scan.files > 0) {
         check_mark_examined(check);
     }
+    if (scan.files > 0 && scan.audits == 0 && history->end_ns >= AUDIT_EXPECTED_AFTER_NS) {
+        check_unknown(check, CHECK_NAMES_NONE, "no node has audited its records");
+    }
+    check_add_fact(check, "audits", scan.audits);
     check_add_fact(check, "files", scan.files);
     check_add_fact(check, "lines", scan.lines);
 }

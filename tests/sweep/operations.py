@@ -146,6 +146,10 @@ def verify(site):
     return json.dumps({**findings, "isConsistent": is_consistent})
 
 
+def audit(site):
+    return site.wait_ready().audit()
+
+
 def back_up(site):
     shutil.rmtree(site.backup, ignore_errors=True)
     site.node.run(harness.HOLDFAST, "backup", site.backup, "--endpoints", site.node.address, "--holdfastd", PROGRAM)
@@ -181,7 +185,7 @@ def sell(first, count):
 
 
 # Some faults only show after a write, a flush and a restart.
-STATE = (verify, functools.partial(list_all, "ListStock"), functools.partial(list_all, "ListOrders"))
+STATE = (verify, audit, functools.partial(list_all, "ListStock"), functools.partial(list_all, "ListOrders"))
 AFTERMATH = (
     retry_all,
     sell(2 * NEW_ORDERS, 1),
@@ -237,4 +241,5 @@ OPERATIONS = {
     "backup_check": Operation((check_backup,), prepare=(copy_backup,), aftermath=()),
     "restore": Operation((restore,), prepare=(copy_backup,)),
     "verify": Operation((verify,)),
+    "audit": Operation((audit,)),
 }

@@ -30,6 +30,8 @@ class Node:
         self.address = cluster.new_address()
         self.peer_address = cluster.new_address()
         self.environment = {**os.environ, **disk.environment, "HOLDFAST_MEMORY": "256MiB", "UV_THREADPOOL_SIZE": "8"}
+        self._audit_request = disk.path.with_suffix(f".node-{node_id}.audit")
+        self.environment["SWEEP_AUDIT_REQUEST"] = str(self._audit_request)
         self.flags = []
         self.process = None
         self.statuses = []  # of the processes that ended by themselves
@@ -38,7 +40,8 @@ class Node:
 
     def start(self):
         command = [PROGRAM, "--data", self.data, "--client-address", self.address, *self.flags]
-        command += ["--log-segment-bytes", "64KiB", "--scrub-interval", "0", "--disk-reserve", "0"]
+        command += ["--log-segment-bytes", "64KiB", "--scrub-rate", "1GiB", "--disk-reserve", "0"]
+        self._audit_request.unlink(missing_ok=True)
         with self.log.open("ab") as log:
             self.skip_log()
             self.process = harness.spawn(command, stdout=log, stderr=log, env=self.environment)
@@ -95,7 +98,7 @@ class Node:
                     raise
                 return False
 
-        harness.wait_until(is_met, f"node {self.id}: {what}", 10)
+        return harness.wait_until(is_met, f"node {self.id}: {what}", 10)
 
     def wait_serving(self):
         self.wait_until(lambda: self.request("GET", "/health").status == http.HTTPStatus.OK, "it serves")
@@ -155,6 +158,23 @@ class Node:
 
     def flush(self):
         self.call("Cluster/TakeSnapshot")
+
+    def audit(self):
+        """Runs the scrubber's audit, and returns what it says about the digest."""
+        offset = self.log.stat().st_size
+
+        def outcome():
+            log = self.log.read_bytes()[offset:].decode(errors="replace")
+            if audited := re.search(r'"event":"audited".*"digest":"(\w+)"', log):
+                return audited
+            # A node with damaged files does not audit.
+            damages = [each for each in self.call("Cluster/Status").get("damage", []) if each["kind"] == "state"]
+            if damages or '"event":"scrub"' in log:
+                raise ReportedError(damages or log)
+            return None
+
+        self._audit_request.touch()
+        return self.wait_until(outcome, "its audit has ended")[1]
 
     def metric(self, name):
         return float(re.search(rf"^{name} (\S+)", self.request("GET", "/metrics").content.decode(), re.MULTILINE)[1])

@@ -3,15 +3,19 @@
  * one: many tables in several levels.
  *
  * SWEEP_HOURS_LATER sets its clock ahead. That time counts against the holds, so that they expire.
+ *
+ * Its scrubber scans no files. It runs one audit each time the file SWEEP_AUDIT_REQUEST appears.
  */
 #include <rocksdb/c.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "build.h"
 #include "core/time/ledger_clock.h"
+#include "scrub/scrubber.h"
 #include "state/id_filter.h"
 
 enum { TABLE_BYTES = 5 << 10, BASE_LEVEL_BYTES = 36 << 10, LEVEL_MULTIPLIER = 2 };
@@ -23,6 +27,7 @@ __typeof__(rocksdb_release_snapshot) __real_rocksdb_release_snapshot,
 __typeof__(id_filter_start) __real_id_filter_start, __wrap_id_filter_start;
 __typeof__(build_wall_ms) __real_build_wall_ms, __wrap_build_wall_ms;
 __typeof__(ledger_clock_begin_term) __real_ledger_clock_begin_term, __wrap_ledger_clock_begin_term;
+__typeof__(scrubber_upkeep) __wrap_scrubber_upkeep;
 
 static atomic_uint released_snapshots;
 
@@ -84,5 +89,13 @@ struct ledger_stamp __wrap_ledger_clock_begin_term(struct ledger_clock *clock,
         __real_ledger_clock_begin_term(clock, monotonic_ms, wall, applied_ms);
     stamp.credit_ms = 0;
     return stamp;
+}
+
+void __wrap_scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t rate_bytes)
+{
+    const char *request = getenv("SWEEP_AUDIT_REQUEST");
+    (void)interval_ms;
+    scrubber->core->digest_audits.is_requested |= request != NULL && unlink(request) == 0;
+    (void)audit_schedule_run(&scrubber->audits, scrubber->core, rate_bytes);
 }
 /* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */

@@ -51,6 +51,7 @@ def check_exits(site):
         accepted = {signal.SIGABRT} if ROCKSDB_ASSERTION.search(log) else set()
         assert signals <= accepted, f"node {node.id} ended with {node.statuses}"
         assert "Sanitizer" not in log and "runtime error:" not in log, f"node {node.id} has a sanitizer's report"
+        assert "do not match its digest" not in log, f"an audit of node {node.id} has a finding"
 
 
 def run(site, operation, fault):

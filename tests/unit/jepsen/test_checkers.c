@@ -425,10 +425,11 @@ static void write_log(const char *path, const char *text)
     assert_int_equal(fclose(file), 0);
 }
 
-static enum check_verdict scan(const char *directory)
+static enum check_verdict scan_after(const char *directory, int64_t seconds)
 {
     struct check check;
     struct history *history = history_new();
+    history->end_ns = seconds * 1000000000;
     check_begin(&check, "logs", history);
     check_logs(&check, history, directory);
     enum check_verdict verdict = check.verdict;
@@ -438,6 +439,11 @@ static enum check_verdict scan(const char *directory)
     check_free(&check);
     history_free(history);
     return verdict;
+}
+
+static enum check_verdict scan(const char *directory)
+{
+    return scan_after(directory, 0);
 }
 
 static void test_logs(void **state)
@@ -451,6 +457,7 @@ static void test_logs(void **state)
         "(the node had not ended 60000 ms after SIGTERM: SIGABRT)\n",
         "its digest is 00, but a majority of the voters have 11. This node is stopping.\n",
         "the states differ at log index 9 and no majority of the voters agrees, so no node\n",
+        "the records of the state do not match its digest\n",
     };
     char directory[] = "/tmp/holdfast-logs-XXXXXX";
     char inner[64];
@@ -466,6 +473,9 @@ static void test_logs(void **state)
     assert_int_equal(scan(directory), CHECK_SKIPPED);
     write_log(path, "{\"level\":\"info\",\"message\":\"serves\"}\n");
     assert_int_equal(scan(directory), CHECK_VALID);
+    assert_int_equal(scan_after(directory, 60), CHECK_UNKNOWN);
+    write_log(path, "{\"level\":\"info\",\"event\":\"audited\"}\n");
+    assert_int_equal(scan_after(directory, 60), CHECK_VALID);
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++) {
         write_log(path, bad[i]);
         assert_int_equal(scan(directory), CHECK_INVALID);
