@@ -1,50 +1,15 @@
 #!/usr/bin/python3
 """The reads with which a gateway compares listed lines: how many there are, and what may happen right after one."""
 
-import concurrent.futures
-
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
-import grpc
 import harness
 from listed_orders import EVENTS, INVENTORY, Order
+from read_relay import ReadRelay
 from shops import Shop
 
-from cluster import CHANNEL_OPTIONS, new_address
-
 SELL, REBACK = "/Inventory/Sell", "/Inventory/Reback"
-
-
-class Relay(grpc.GenericRpcHandler):
-    """Passes calls on to a node, and records them."""
-
-    def __init__(self, case, node):
-        self.address = new_address()
-        self.calls = []  # (method, encoded request)
-        self.after_read = []  # functions that each run once, before a reply of GetOrder is passed on
-        self._channel = case.enterContext(grpc.insecure_channel(node, options=CHANNEL_OPTIONS))
-        server = grpc.server(concurrent.futures.ThreadPoolExecutor(32), [self])
-        server.add_insecure_port(self.address)
-        server.start()
-        case.addCleanup(server.stop, 0)
-
-    def service(self, details):
-        method = details.method.rsplit("/", 1)[-1]
-
-        def relay(request, context):
-            self.calls.append((method, request))
-            replies = self._channel.unary_stream(details.method)(request)
-            context.add_callback(replies.cancel)
-            try:
-                for reply in replies:
-                    if method == "GetOrder" and self.after_read:
-                        self.after_read.pop()()
-                    yield reply
-            except grpc.RpcError as error:
-                context.abort(error.code(), error.details())
-
-        return grpc.unary_stream_rpc_method_handler(relay)
 
 
 class OrderReads(harness.TestCase):
@@ -53,7 +18,7 @@ class OrderReads(harness.TestCase):
         cls.cluster = cls.open_class_cluster(1)
 
     def setUp(self):
-        self.relay = Relay(self, self.cluster.endpoints)
+        self.relay = ReadRelay(self, self.cluster.endpoints, "GetOrder")
         self.shop = Shop(self, events=EVENTS, ahead_s=0, endpoints=self.relay.address)
 
     def reback_with_a_race(self, place):
