@@ -17,23 +17,30 @@
 
 #define CELL_BYTES 64
 #define HOUR_MS    INT64_C(3600000)
+#define YEAR_MS    (HOUR_MS * 24 * 365)
+/* 2000-01-03. Systems write dates such as 1970-01-01 and 2000-01-01 for "none", in any zone. */
+#define PLACEHOLDERS_END_MS INT64_C(946857600000)
 
 /* ---- the header ---- */
 
 /* Patterns for the usual words for expiry. They only cause a warning or a stop: as aliases, they
- * would change how existing files are read. Only ASCII letters are folded to lower case. */
+ * would change how existing files are read. Only ASCII letters are folded to lower case. Spaces are
+ * removed, so "Warehouse By" ends in "useby". */
 static const char *const expiry_words[] = {
-    "*expir*",       "exp",          "expdate",      "expdt",         "*bestbefore*",
-    "*useby*",       "bbd",          "*validade*",   "*vencimento*",  "*vencimiento*",
-    "*caducidad*",   "*peremption*", "*péremption*", "*pÉremption*",  "dlc",
-    "dluo",          "ddm",          "*scadenza*",   "mhd",           "*haltbar*",
-    "*verfall*",     "*ablaufdat*",  "tht",          "*houdbaar*",    "*vervaldat*",
-    "*ważno*",       "*wazno*",      "skt",          "*sonkullanma*", "*kadaluarsa*",
-    "*kedaluwarsa*", "hsd",          "*hạnsửdụng*",  "*годн*",        "*Годн*",
-    "*ГОДН*",        "*有效期*",     "*效期*",       "*到期*",        "*过期*",
-    "*過期*",        "*失效*",       "*保质期*",     "*賞味期限*",    "*消費期限*",
-    "*使用期限*",    "*有効期限*",   "*유통기한*",   "*소비기한*",    "*유효기*",
-    "*หมดอายุ*",      "*الصلاحية*",   "*الانتهاء*",   "*समाप्ति*",      NULL};
+    "*expir*",      "exp",           "expdate",       "expdt",
+    "*bestbefore*", "useby*",        "*[!o]useby*",   "bbd",
+    "*validade*",   "*vencimento*",  "*vencimiento*", "*caducidad*",
+    "*peremption*", "*péremption*",  "*pÉremption*",  "dlc",
+    "dluo",         "ddm",           "*scadenza*",    "mhd",
+    "*haltbar*",    "*verfall*",     "*ablaufdat*",   "tht",
+    "*houdbaar*",   "*vervaldat*",   "*ważno*",       "*wazno*",
+    "skt",          "*sonkullanma*", "*kadaluarsa*",  "*kedaluwarsa*",
+    "hsd",          "*hạnsửdụng*",   "*годн*",        "*Годн*",
+    "*ГОДН*",       "*有效期*",      "*效期*",        "*到期*",
+    "*过期*",       "*過期*",        "*失效*",        "*保质期*",
+    "*賞味期限*",   "*消費期限*",    "*使用期限*",    "*有効期限*",
+    "*유통기한*",   "*소비기한*",    "*유효기*",      "*หมดอายุ*",
+    "*الصلاحية*",   "*الانتهاء*",    "*समाप्ति*",      NULL};
 
 bool lot_columns_is_expiry_heading(struct bytes heading)
 {
@@ -240,7 +247,7 @@ static void normalize_date(struct bytes cell, char text[CELL_BYTES])
     }
 }
 
-/* Returns false for a cell that is no date, or is a placeholder such as 1970-01-01. */
+/* Returns false for a cell that is no date, or is a placeholder. */
 static bool has_passed(struct bytes cell, int64_t now_ms)
 {
     char text[CELL_BYTES];
@@ -254,11 +261,30 @@ static bool has_passed(struct bytes cell, int64_t now_ms)
     }
     return (expiry_date_parse(bytes_of_string(text), &date, &ignored) ||
             (strchr(text, ':') != NULL && cell_time(cell, &date.ends_at_ms, &ignored))) &&
-           date.ends_at_ms > 48 * HOUR_MS && date.ends_at_ms <= now_ms;
+           date.ends_at_ms > PLACEHOLDERS_END_MS && date.ends_at_ms <= now_ms;
+}
+
+/* Returns true for a cell such as 27.03.15 that has not passed if the year comes first, and passed
+ * over five years ago otherwise. A more recent date, such as 31.12.26, may well have passed. */
+static bool is_year_first(struct bytes cell, int64_t now_ms)
+{
+    char text[CELL_BYTES];
+    struct expiry_date date;
+    struct error ignored;
+    if (cell.len != strlen("YY.MM.DD") || cell.data[2] != '.' || cell.data[5] != '.') {
+        return false;
+    }
+    const char *digits = (const char *)cell.data;
+    snprintf(text, sizeof text, "20%.2s-%.2s-%.2s", digits, digits + 3, digits + 6);
+    return expiry_date_parse(bytes_of_string(text), &date, &ignored) && date.ends_at_ms > now_ms &&
+           has_passed(cell, now_ms - 5 * YEAR_MS);
 }
 
 bool lot_columns_has_passed(struct bytes cell, int64_t now_ms)
 {
+    if (cell_time_date_order() != DATE_ORDER_DAY_FIRST && is_year_first(cell, now_ms)) {
+        return false;
+    }
     bool is_past = has_passed(cell, now_ms);
     if (!is_past && cell_time_date_order() == DATE_ORDER_UNKNOWN) {
         cell_time_set_date_order(DATE_ORDER_DAY_FIRST);
