@@ -207,6 +207,23 @@ static bool on_text_after_quote(struct csv_reader *csv, int byte, enum field_sta
     return false;
 }
 
+/* Copies the rest of an unquoted field at once, as far as the block and the record's limit allow.
+ * The next byte that needs attention is left to the state machine. */
+static void copy_plain_text(struct csv_reader *csv)
+{
+    const uint8_t *from = csv->block + csv->block_at;
+    const uint8_t separator = (uint8_t)csv->separator;
+    size_t space = LIMIT_CSV_RECORD_BYTES - csv->record_len;
+    size_t limit = csv->block_len - csv->block_at < space ? csv->block_len - csv->block_at : space;
+    size_t len = 0;
+    while (len < limit && from[len] > '\r' && from[len] != separator && from[len] != '\\') {
+        len++;
+    }
+    memcpy(csv->record + csv->record_len, from, len);
+    csv->record_len += len;
+    csv->block_at += len;
+}
+
 /* Handles a byte outside quotes that ends neither the field nor the record. */
 static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, struct error *error)
 {
@@ -221,7 +238,13 @@ static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, s
     if (!is_blank(byte)) {
         *state = FIELD_PLAIN;
     }
-    return add_byte(csv, byte, error);
+    if (!add_byte(csv, byte, error)) {
+        return false;
+    }
+    if (*state == FIELD_PLAIN) {
+        copy_plain_text(csv);
+    }
+    return true;
 }
 
 /* Returns the byte that a backslash followed by `next` stands for, or 0 if this is not an escape
