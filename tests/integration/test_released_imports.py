@@ -42,10 +42,11 @@ class RepeatedByAnotherUser(FeedCase):
 
     def test_an_import_of_this_release_is_applied_once(self):
         self.load("sku,on_hand\nBOLT,7\n")
-        self.assertEqual(self.agreed(BOLTS, *CLAMP, "--overwrite"), {"created": 3, "changed": 1})
+        options = (*CLAMP, "--overwrite", "--ignore", "damaged")  # the ledger has no damaged bolts
+        self.assertEqual(self.agreed(BOLTS, *options), {"created": 3, "changed": 1})
         self.holdfast("order", "sell", "order", "BOLT=1")
         self.change_user()
-        self.assertEqual(self.agreed(BOLTS, *CLAMP, "--overwrite"), {"unchanged": 4})
+        self.assertEqual(self.agreed(BOLTS, *options), {"unchanged": 4})
         self.assertEqual(self.levels()["BOLT"], 1)
 
 
