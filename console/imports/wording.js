@@ -74,7 +74,7 @@ export const SETTINGS = [
     isFlag: true,
     stockOnly: true,
   },
-  { option: "force", label: "Import rows that look like subtotals of lots", isFlag: true, stockOnly: true },
+  { option: "keep-unassigned", label: "Import rows that look like subtotals of lots", isFlag: true, stockOnly: true },
   { option: "restore-skus", label: "Read SKUs as they were exported", isFlag: true, stockOnly: true },
   { option: "marks", label: "Read damaged and inspection units", isFlag: true, stockOnly: true },
 ];

@@ -83,6 +83,18 @@ class Files(FeedCase):
         self.assert_imports(rows, {"A": 1, "B": 2}, *zone)
         self.assert_stops(f"sku,on_hand,expiry\nC,1,{today - datetime.timedelta(days=1)}T00:00:00Z\n", "expired", *zone)
 
+    def test_a_date_whose_year_may_come_first(self):
+        year = datetime.datetime.now(datetime.UTC).year % 100
+        content = "sku,on_hand,expiry\nA,1,{:02}.03.{:02}\n"
+        self.assert_stops(content.format(year + 1, year - 1), "as expired")
+        self.assert_stops(content.format(year + 1, 15), "as expired", "--dates", "day-first")
+        self.assert_imports(content.format(year + 1, 15), {"A": 1})
+
+    def test_force_does_not_accept_a_subtotal(self):
+        self.assertEqual(self.apply(FILES[-1].content, "--complete", "--force", status=REFUSED)["refused"], 1)
+        messages = self.load(text_of({"NEW": 1}), "--as-of", "now", "--complete", "--keep-unassigned", status=REFUSED)
+        self.assertIn("add --force", messages)
+
     def test_a_plugin_with_the_expiry_of_the_product(self):
         self.assert_stops("sku,on_hand,Meta: _expiry_date\nA,1,2020-01-31\n", "as expired")
 
@@ -92,7 +104,9 @@ class Files(FeedCase):
         self.assertEqual(self.agreed("sku,on_hand,damaged\nA,10,4\n", "--as-of", earlier), {"stale": 1})
 
     def test_an_export_with_as_many_units_without_a_lot(self):
-        self.load("sku,lot,expires,on_hand\nJ,L1,2099-01-31,10\nJ,L2,2099-02-27,20\nJ,,,30\nK,,,1\n", "--force")
+        self.load(
+            "sku,lot,expires,on_hand\nJ,L1,2099-01-31,10\nJ,L2,2099-02-27,20\nJ,,,30\nK,,,1\n", "--keep-unassigned"
+        )
         export = self.holdfast("export", "stock").stdout
         self.endpoints = self.open_cluster(1).endpoints
         self.assert_imports(export, {"J": 60, "K": 1})

@@ -21,6 +21,7 @@ FILES = [
     File("Handle,SKU,Location,Unavailable,On hand\nx,X,Shop,4,10\nok,OK,Shop,0,7\n", MARKED, ("--marks",), 6),
     File("sku,on_hand,expiry_date\nX,10,2020-01-31\nOK,7,2099-01-31\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,MHD\nX,10,15.03.20\nOK,7,\n", EXPIRED, ZERO, 0),
+    File("sku,on_hand,Product use by\nX,10,2000-01-31\nOK,7,\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,Best before\nX,10,01/02/2020\nOK,7,01/02/2099\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,batch,expiry\nX,10,,2020-01-31 08:00\nOK,7,,\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,status\nX,10,On hold\nOK,7,active\n", BLOCKED, ZERO, 0),
@@ -30,7 +31,7 @@ FILES = [
     File(
         "sku,lot,expires,on_hand\nX,L1,2099-01-31,10\nX,L2,2099-02-27,20\nX,,,30\nOK,,,7\n",
         "looks like a subtotal",
-        ("--force",),
+        ("--keep-unassigned",),
         60,
     ),
 ]
@@ -39,6 +40,8 @@ HEALTHY = [
     "sku,on_hand,damaged,inspection\nX,10,0,\n",
     "sku,on_hand,expiry_date\nX,10,2099-01-31\nSOLD,0,2020-01-31\n",
     "sku,on_hand,expiry_date\nX,10,1970-01-01\nA,1,0000-00-00\nB,2,never\nC,4,9999-12-31\nD,8,30\n",
+    "sku,on_hand,expiry_date\nX,10,2000-01-01\nA,1,1999-12-31\nB,2,2000-01-01 00:00:00\n",
+    "sku,on_hand,Warehouse By\nX,10,2020-01-31\n",
     "sku,on_hand,Price expires,updated_at\nX,10,2020-01-31,2020-01-31\n",
     "sku,on_hand,Sale expires,coupon_expiry,reservation_expires_at\nX,10,2020-01-31,2020-01-31,2020-01-31\n",
     "sku,on_hand,Expiry,Expiry alert date,Last expiry check\nX,10,2099-01-31,2020-01-31,2020-01-31\n",

@@ -38,6 +38,7 @@ struct import {
     bool negative_as_zero; /* import a negative quantity as 0 */
     bool round_down;       /* import the whole part of a quantity that has a fraction */
     bool zero_unsellable;  /* import a row as 0 if the file shows that it is not for sale */
+    bool keep_unassigned;  /* a row without a lot is no subtotal, although it equals the lots */
     bool skip_paid;        /* skip the paid orders in a file of holds */
     bool restore_skus;     /* undo a spreadsheet's changes to the SKUs of an export */
     bool date_as_lot;      /* name a row's lot after its expiry date, if it has no other name */

@@ -221,6 +221,8 @@ const struct subcommand import_subcommand = {
                     .requires = "as-of"),
         ID_OPTION("sku-prefix", &input.import.sku_prefix, "TEXT",
                   "Limit --complete and --zero-missing to SKUs with this prefix"),
+        FLAG_OPTION("force", &input.import.force,
+                    "Allow --complete and --zero-missing to empty a large share of the stock"),
         TEXT_OPTION(
             "held", &input.import.held, "FILE", PATH_MAX,
             "File of open holds whose units are added, if the stock list has only available "

@@ -89,9 +89,8 @@ struct table_input {
         DATE_AS_LOT_OPTION(input),                                                                 \
         FLAG_OPTION("zero-unsellable", &(input).import.zero_unsellable,                            \
                     "Import rows as 0 that the file shows as expired, blocked or out of stock"),   \
-        FLAG_OPTION("force", &(input).import.force,                                                \
-                    "Accept a row that looks like a subtotal of lots, and let --complete and "     \
-                    "--zero-missing empty a large share of the stock"),                            \
+        FLAG_OPTION("keep-unassigned", &(input).import.keep_unassigned,                            \
+                    "Import a row without a lot even if it looks like a subtotal of the lots"),    \
         FLAG_OPTION("restore-skus", &(input).import.restore_skus,                                  \
                     "Read an export's SKUs as exported if a spreadsheet has changed them"),        \
         FLAG_OPTION("round-down", &(input).import.round_down,                                      \

@@ -191,7 +191,7 @@ void unsellable_merge(struct stock_row *sum, const struct stock_row *row)
 bool unsellable_take_subtotal(const struct stock_reader *reader, struct stock_row *sum)
 {
     const struct lot_totals totals = lot_rows_totals(&reader->list->lots, sum->lots);
-    if (reader->import->force || totals.lots_with_units < 2 ||
+    if (reader->import->keep_unassigned || totals.lots_with_units < 2 ||
         totals.unassigned != totals.in_lots) {
         return false;
     }
@@ -267,9 +267,10 @@ void unsellable_describe(const struct import *import, const struct stock_list *l
                                         [UNSELLABLE_EXPIRED] = "expired",
                                         [UNSELLABLE_BLOCKED] = "blocked"};
     if (cause == UNSELLABLE_SUBTOTAL) {
-        remedies_add(remedies, "force", NULL);
-        error_set(text, "has a row without a lot that equals the sum of its lots, and looks like a "
-                        "subtotal; remove that row; if it has further units, use --force");
+        remedies_add(remedies, "keep-unassigned", NULL);
+        error_set(text,
+                  "has a row without a lot that equals the sum of its lots, and looks like a "
+                  "subtotal; remove that row; if it has further units, use --keep-unassigned");
         return;
     }
     const char *heading = list->unsellable_headings[cause];
