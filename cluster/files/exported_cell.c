@@ -5,6 +5,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/limits.h"
+
 /* Far above any quantity or time, and low enough that sums cannot overflow. */
 #define NUMBER_MAX (INT64_C(1) << 53)
 
@@ -52,8 +54,12 @@ static bool parse_text(struct bytes value, struct buffer *texts, struct bytes *t
         }
         buffer_append(texts, &byte, 1);
     }
-    *text = bytes_of(texts->data + start, texts->len - start);
-    return text->len > 0 && bytes_is_text(*text);
+    struct bytes decoded = bytes_of(texts->data + start, texts->len - start);
+    if (decoded.len == 0 || decoded.len > LIMIT_ID_BYTES || !bytes_is_text(decoded)) {
+        return false;
+    }
+    *text = decoded;
+    return true;
 }
 
 static bool parse_number(struct bytes value, int64_t *number)

@@ -46,8 +46,8 @@ static inline bool cell_is_exported(struct bytes text)
 
 void exported_cell_append(struct buffer *out, const struct exported_cell *cell);
 
-/* Returns false if the text is damaged. The texts of `cell` are stored in `texts`, and are valid
- * until its next use. Unknown keys are skipped. */
+/* Returns false if the text is damaged; `cell` then has the values before the damage. Its texts are
+ * stored in `texts`, and are valid until its next use. Unknown keys are skipped. */
 bool exported_cell_parse(struct bytes text, struct buffer *texts, struct exported_cell *cell);
 
 #endif

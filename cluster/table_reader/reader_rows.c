@@ -171,6 +171,10 @@ static void write_quantities(struct json *json, const struct stock_row *row, boo
 
 static void write_exported(struct json *json, const struct exported_level *exported)
 {
+    static const char *const faults[] = {[EXPORTED_OTHER_LOT] = "copied",
+                                         [EXPORTED_OTHER_LEVEL] = "copied",
+                                         [EXPORTED_ALTERED_SKU] = "alteredSku",
+                                         [EXPORTED_DAMAGED] = "damaged"};
     json_key(json, "exported");
     json_object_begin(json);
     json_field_int(json, "observedMs", exported->observed_at_ms);
@@ -184,7 +188,9 @@ static void write_exported(struct json *json, const struct exported_level *expor
     json_field_bool(json, "isComplete", exported->listed_units == exported->on_hand);
     json_field_bool(json, "hasEditedMarks", exported->has_edited_marks);
     json_field_bool(json, "hasOtherEdits", exported->has_other_edits);
-    json_field_bool(json, "isCopied", exported->is_copied);
+    if (exported->fault != EXPORTED_INTACT) {
+        json_field_text(json, "fault", faults[exported->fault]);
+    }
     json_object_end(json);
 }
 
@@ -195,6 +201,7 @@ static void write_unsellable(struct json *json, const struct stock_row *row)
     json_field_int(json, "units", row->unsellable);
     json_field_int(json, "stop", row->unsellable_cause - UNSELLABLE_MARKS);
     json_field_bool(json, "isMarks", row->unsellable_cause == UNSELLABLE_MARKS);
+    json_field_bool(json, "isPartlyExpired", row->is_partly_expired);
     json_field_bool(json, "isCertain", row->unsellable_cause == UNSELLABLE_SUBTOTAL);
     json_object_end(json);
 }

@@ -8,6 +8,7 @@ import re
 import harness
 from edited_exports import Shop
 from import_case import DONE, REFUSED, FeedCase
+from read_relay import ReadRelay
 from test_mode import FULL
 
 MILK = "sku,lot,expires,on_hand\nMILK,L1,2099-01-31,10\nMILK,L2,2099-02-27,5\n"
@@ -178,6 +179,70 @@ class Edits(FeedCase):
         self.assertIn("was exported for another stock level", messages)
         self.assertEqual(self.levels()["JUG"], 38)
 
+    def test_a_partly_sorted_sheet_with_a_time(self):
+        export = self.export()
+        self.holdfast("order", "sell", "a", "MUG=4", "POT=5")
+        content = edited(edited(export, {"on_hand": "40"}, sku="POT"), {"on_hand": "30"}, sku="MUG")
+        self.assertEqual(self.apply(content, "--complete", status=REFUSED), {"unchanged": 1, "refused": 2})
+        self.assertEqual(self.levels(), {"00417": 36, "MUG": 36, "POT": 25})
+
+    def test_a_copied_row_with_a_time_creates(self):
+        self.assertEqual(self.apply(edited(self.export(), {"sku": "MUG"}, sku="JUG")), {"created": 1, "unchanged": 2})
+        self.assertEqual(self.levels()["JUG"], 40)
+
+    def test_a_lot_row_of_another_stock_level_is_refused(self):
+        self.load(MILK)
+        export = self.export()
+        (mug,) = [row["exported"] for row in csv.DictReader(io.StringIO(export)) if row["sku"] == "MUG"]
+        content = edited(export, {"lot": "L1"}, on_hand=11)
+        (copied,) = [line for line in export.splitlines(keepends=True) if ",L2," in line]
+        added = copied.replace(",L2,", ",L3,")
+        self.assertEqual(self.apply(content + added[: added.index("sku=")] + mug + "\n", status=REFUSED)["refused"], 1)
+        self.assertEqual(self.levels()["MILK"], 15)
+        self.apply(content + added)
+        self.assertEqual(self.levels()["MILK"], 21)
+
+    def test_a_copied_row_does_not_rename(self):
+        self.holdfast("item", "put", "POT", "--name", "Pot")
+        content = "sku,name,on_hand,exported\n{0},Mug,40,sku=MUG&name=Mug&warehouse=1&on_hand=40\n"
+        self.load(content.format("POT"), "--overwrite", status=REFUSED)
+        self.load(content.format("JUG"), "--overwrite")
+        names = {row["sku"]: row["item_name"] for row in self.json_lines("export", "items", "--json")}
+        self.assertEqual(names, {"JUG": "Mug", "POT": "Pot"})
+
+    def test_a_feed_refuses_only_the_level_with_a_changed_sku_or_a_damaged_cell(self):
+        export = edited(self.export(), {"sku": "POT"}, on_hand=31)
+        content = edited(
+            edited(export, {"on_hand": "36"}, sku="417", on_hand=37), {"sku": "MUG"}, exported="sku=MUG&on"
+        )
+        for option in ("--complete", "--zero-missing"):
+            messages = self.load(content, "--as-of", self.moment(), option, status=REFUSED)
+            self.assertRegex(messages, "(?s)line 2: 00417 .*--restore-skus.*line 3: MUG has a damaged cell")
+            self.assertEqual(self.levels(), {"00417": 36, "MUG": 40, "POT": 31})
+        self.assertEqual(self.apply(content, "--restore-skus", status=REFUSED)["refused"], 1)
+        self.assertEqual(self.levels(), {"00417": 37, "MUG": 40, "POT": 31})
+
+    def test_a_feed_with_a_copy_whose_sku_resembles_the_original(self):
+        export = self.export()
+        copy = edited(export, {"sku": "MUG"}, sku="mug").splitlines(keepends=True)[2]
+        content = edited(export, {"sku": "POT"}, on_hand=31) + copy
+        self.assertEqual(self.apply(content, status=REFUSED), {"changed": 1, "unchanged": 1, "refused": 1})
+        self.assertEqual(self.levels(), {"00417": 36, "MUG": 40, "POT": 31})
+
+    def test_a_ledger_of_retired_levels_is_not_empty(self):
+        export = self.export()
+        self.holdfast("order", "sell", "a", "MUG=4")
+        for sku in ("00417", "MUG", "POT"):
+            self.stock("retire", sku)
+        self.assertEqual(self.apply(export), {"unchanged": 3})
+        self.assertEqual(self.level("MUG")["on_hand"], 36)
+
+    def test_a_ledger_without_expected_last_index(self):
+        self.endpoints = self.open_cluster(1, ledger_version=6).endpoints
+        self.stock("set", "MUG", 40)
+        self.load(edited(self.export(), {"sku": "MUG"}, on_hand=45, safety_stock=2), "--overwrite")
+        self.assertEqual(self.levels("available"), {"MUG": 43})
+
     def test_a_sku_that_a_spreadsheet_has_changed(self):
         pairs = [("00417", "417"), ("MUG", "Mug"), ("12E3", "12000"), ("4006381333931", "4,00638E+12"), (" PAD", "PAD")]
         for sku, altered in pairs:
@@ -249,6 +314,76 @@ class Edits(FeedCase):
         self.assert_imports("sku,warehouse,on_hand,unit_cost,value\nA,1,2,3,6\n", {"A": 2})
         self.assert_imports("sku,lot,expires,days_left,on_hand\nB,L1,2099-01-31,99,4\n", {"B": 4})
         self.assert_imports("sku,on_hand,net_sold,class\nC,2,3,toys\n", {"C": 2}, "--ignore", "net_sold")
+
+
+class Races(FeedCase):
+    """Another user changes MUG after the import has looked it up."""
+
+    def setUp(self):
+        super().setUp()
+        self.load("sku,on_hand\nMUG,40\nPOT,30\n")
+        self.relay = ReadRelay(self, self.endpoints, "BatchGetStock")
+
+    def edit(self, **cells):
+        export = edited(self.holdfast("export", "stock").stdout, {"sku": "POT"}, on_hand=31)
+        return edited(export, {"sku": "MUG", "lot": cells.pop("lot")} if "lot" in cells else {"sku": "MUG"}, **cells)
+
+    def race(self, content, command, *options, status=REFUSED):
+        self.relay.after_read.append(lambda: self.holdfast(*command.split()))
+        run = harness.holdfast("import", self.write(content), "--overwrite", *options, endpoints=self.relay.address)
+        self.assertEqual((run.returncode, self.relay.after_read), (status, []), run.stderr)
+        self.assertEqual("has changed during the import" in run.stderr, status == REFUSED, run.stderr)
+        self.assertEqual(self.level("POT")["on_hand"], 31)
+        return self.level("MUG")
+
+    def test_a_sale(self):
+        mug = self.race(self.edit(on_hand=50, safety_stock=2), "order sell o MUG=4")
+        self.assertEqual((mug["on_hand"], mug["safety_stock"]), (36, 2))
+
+    def test_a_sale_that_only_raises_the_shortfall(self):
+        self.holdfast("order", "sell", "a", "MUG=41", "--force")
+        mug = self.race(self.edit(on_hand=50), "order sell o MUG=4 --force")
+        self.assertEqual((mug["on_hand"], mug["shortfall"]), (0, 5))
+
+    def test_a_retirement(self):
+        content = self.edit(on_hand=50)
+        mug = self.race(content, "stock retire MUG")
+        self.assertEqual((mug["on_hand"], mug["retired"]), (40, True))
+        self.assertIn("is retired", self.load(content, "--overwrite", status=REFUSED))
+
+    def test_a_policy(self):
+        mug = self.race(self.edit(on_hand=50, safety_stock=2), "stock policy MUG --safety-stock 9")
+        self.assertEqual((mug["on_hand"], mug["safety_stock"]), (50, 9))
+
+    def test_a_mark(self):
+        mug = self.race(self.edit(damaged=1), "stock mark MUG 7 --as damaged", "--marks")
+        self.assertEqual(mug["damaged"], 7)
+
+    def test_a_count_that_moves_units_between_lots(self):
+        self.stock("set", "MUG", 40, "--lot", "L1=30", "--lot", "L2=10")
+        mug = self.race(self.edit(lot="L2", on_hand=12), "stock set MUG 40 --lot L1=25 --lot L2=10 --lot L3=5")
+        self.assertEqual(mug["on_hand"], 40)
+
+    def test_a_creation(self):
+        content = edited(self.edit(on_hand=50), {"sku": "MUG"}, warehouse=2, version="")
+        self.race(content, "stock set MUG 3 --warehouse 2")
+        self.assertEqual(self.levels()["MUG@2"], 3)
+
+    def test_changes_that_do_not_concern_the_edit(self):
+        commands = ("order reserve o MUG=4", "stock policy MUG --low-stock 3", "stock mark MUG 1 --as damaged")
+        for number, command in enumerate(commands, 1):
+            content = self.edit(on_hand=50 + number, safety_stock=number)
+            mug = self.race(content, command, status=DONE)
+            self.assertEqual((mug["on_hand"], mug["safety_stock"]), (50 + number, number))
+        self.assertEqual((mug["reserved"], mug["low_stock_threshold"], mug["damaged"]), (4, 3, 1))
+
+    def test_an_empty_ledger_is_not_looked_up(self):
+        export = self.write(self.edit(on_hand=50))
+        self.endpoints = self.open_cluster(1).endpoints
+        relay = ReadRelay(self, self.endpoints, "BatchGetStock")
+        self.assertEqual(harness.holdfast("import", export, endpoints=relay.address).returncode, DONE)
+        self.assertNotIn("BatchGetStock", dict(relay.calls))
+        self.assertEqual(self.levels(), {"MUG": 50, "POT": 31})
 
 
 if __name__ == "__main__":

@@ -29,6 +29,7 @@ void stock_list_free(struct stock_list *list)
     lot_rows_free(&list->lots);
     item_list_free(&list->items);
     buffer_free(&list->exported);
+    buffer_free(&list->bases);
     free(list->rows);
     *list = (struct stock_list){.rows = NULL};
 }

@@ -15,6 +15,16 @@
 #include "lot_rows.h"
 #include "stock_row.h"
 
+/* Why a stock level's exported values are unknown. Of several, the last one is named. */
+enum __attribute__((packed)) exported_fault {
+    EXPORTED_INTACT,
+    EXPORTED_OTHER_LOT,   /* all its rows were exported for other lots */
+    EXPORTED_OTHER_LEVEL, /* a row was exported for another stock level */
+    /* These two stop a stock list. A feed refuses the stock level, even if it does not exist. */
+    EXPORTED_ALTERED_SKU,
+    EXPORTED_DAMAGED,
+};
+
 /* The values that a stock level had when it was exported (files/exported_cell.h). */
 struct exported_level {
     int64_t created_at_ms;
@@ -29,7 +39,8 @@ struct exported_level {
     bool retired;
     bool has_edited_marks;
     bool has_other_edits; /* of values that an import applies only to a new stock level */
-    bool is_copied;       /* the row was exported for another stock level, so no value is known */
+    enum exported_fault fault;
+    uint32_t basis; /* for basis_find; 0 if there is none */
 };
 
 struct stock_list {
@@ -58,6 +69,7 @@ struct stock_list {
     char unsellable_headings[UNSELLABLE_CAUSES][COLUMN_KEY_BYTES]; /* the first column of each */
     struct lot_rows lots;
     struct buffer exported; /* struct exported_level */
+    struct buffer bases;    /* struct basis (edits/basis.h) */
     struct item_list items; /* the names and barcodes in the file; empty for a feed */
     uint64_t left_out;      /* the number of skipped rows */
     struct hash128 content; /* a hash of the rows, independent of their order and format */

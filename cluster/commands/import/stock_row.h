@@ -55,8 +55,9 @@ struct stock_row {
     /* True if only the earliest expiry date of the units has passed, and none is shown as marked.
      */
     bool is_partly_expired : 1;
-    bool is_refused : 1;      /* the row is refused without being sent */
-    bool is_merged : 1;       /* edits_merge has reduced the row to its edits */
+    bool is_refused : 1; /* the row is refused without being sent */
+    bool is_merged : 1;  /* edits_merge has reduced the row to its edits */
+    bool is_seed : 1; /* an export's row may only create its level, which the lookup did not find */
     bool is_observed : 1;     /* the ledger already has an observation with this feed row's time */
     bool has_listed_edit : 1; /* edits_merge has refused one of them */
     /* True if --marks applies the value to an existing stock level. */

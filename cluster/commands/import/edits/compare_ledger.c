@@ -3,8 +3,10 @@
 
 #include <stdlib.h>
 
+#include "basis.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
+#include "commands/import/stock_file/exported_rows.h"
 #include "commands/import/stock_file/unsellable.h"
 #include "edits.h"
 #include "later_changes.h"
@@ -23,7 +25,7 @@ struct comparison {
 
 static bool is_from_other_ledger(const struct exported_level *exported, const hf_v1_stock *stock)
 {
-    return exported != NULL && !exported->is_copied &&
+    return exported != NULL && exported->fault == EXPORTED_INTACT &&
            exported->created_at_ms != stock->created_at_ms;
 }
 
@@ -84,25 +86,53 @@ static void keep_recalls(const struct lot_rows *lots, uint32_t group)
 
 /* ---- all rows ---- */
 
+static const char *describe_fault(enum exported_fault fault)
+{
+    if (fault == EXPORTED_ALTERED_SKU) {
+        return "is written differently in the file, and a spreadsheet may have changed "
+               "it; " EXPORTED_SKU_ADVICE;
+    }
+    if (fault == EXPORTED_DAMAGED) {
+        return "has a damaged cell in the column exported; copy it from the original export";
+    }
+    return "exists, but its row was exported for another stock level or lot; if only some columns "
+           "were sorted, export again; to overwrite it, empty its cells in the columns exported "
+           "and "
+           "version";
+}
+
 /* `stock` is NULL if the stock level does not exist. */
 static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *stock)
 {
     const struct noted_level level = {run->import, run->list, number, run->refused};
-    const struct stock_row *row = stock_list_row(run->list, number);
+    struct stock_row *row = stock_list_row(run->list, number);
     const struct exported_level *exported = stock_list_exported(run->list, row);
     if (exported == NULL) {
         return true;
     }
-    if (stock == NULL || row->is_created) {
+    if ((stock == NULL || row->is_created) && exported->fault < EXPORTED_ALTERED_SKU) {
+        row->is_seed = true;
         keep_recalls(&run->list->lots, row->lots);
         return true;
     }
     run->has_merged_rows = true;
+    if (exported->fault != EXPORTED_INTACT) {
+        row->is_refused = row->has_listed_edit = true;
+        stock_list_add_error(run->list, run->import, run->refused, number, "%s",
+                             describe_fault(exported->fault));
+        return true;
+    }
     if (is_from_other_ledger(exported, stock) && row->on_hand == exported->on_hand &&
         row->on_hand != stock->on_hand) {
         noted_rows_add_line(&run->foreign, row->line);
     }
-    return edits_merge(level, stock);
+    if (!edits_merge(level, stock)) {
+        return false;
+    }
+    if (!run->list->is_feed && !stock_row_is_settled(row)) {
+        basis_record(run->list, row, stock);
+    }
+    return true;
 }
 
 /* Units that were written off or repaired after a feed's time were still withheld at that time.
@@ -155,6 +185,24 @@ static bool compare_batch(void *user, size_t first, const hf_stock_list *levels)
     return good;
 }
 
+/* An export often seeds an empty ledger, in which there is nothing to look up. */
+static bool compare_wanted_rows(struct comparison *run, const bool *wanted)
+{
+    struct cli *cli = run->import->cli;
+    bool is_empty;
+    if (!cli_connect(cli) || !ledger_is_empty(cli, true, &is_empty)) {
+        return false;
+    }
+    if (!is_empty) {
+        return stock_list_look_up(run->list, cli, wanted, compare_batch, run);
+    }
+    bool good = true;
+    for (size_t i = 0; good && i < stock_list_count(run->list); i++) {
+        good = merge_row(run, i, NULL) && check_unsellable(run, i, NULL);
+    }
+    return good;
+}
+
 /* Reads only the batches that have a row to compare. */
 static bool compare_rows(struct comparison *run)
 {
@@ -168,9 +216,7 @@ static bool compare_rows(struct comparison *run)
                     row->unsellable_cause > (may_overwrite ? UNSELLABLE_NONE : UNSELLABLE_MARKS);
         is_any_wanted = is_any_wanted || wanted[i];
     }
-    bool good = !is_any_wanted ||
-                (cli_connect(run->import->cli) &&
-                 stock_list_look_up(run->list, run->import->cli, wanted, compare_batch, run));
+    bool good = !is_any_wanted || compare_wanted_rows(run, wanted);
     free(wanted);
     if (good && run->stops.count > 0) {
         import_refuse_file(run->import, &run->stops);

@@ -160,6 +160,13 @@ void edits_note_changed_quantity(struct noted_level level, int64_t on_hand)
                          on_hand);
 }
 
+void edits_note_concurrent_change(struct noted_level level)
+{
+    stock_list_add_error(
+        level.list, level.import, level.notes, level.row,
+        "has changed during the import, so an edit is not applied; import the file again");
+}
+
 /* Fills in the ledger's value of each quantity that was not edited, because a SetStock states all
  * of them. In a feed, that is the value at its time. Returns false after listing the edit. */
 static bool keep_unedited_quantities(const struct merge *merge)
@@ -233,17 +240,6 @@ static void drop_unedited_marks(const struct merge *merge)
     row->inspection = row->states_inspection ? row->inspection : unstated;
 }
 
-/* A copied row has no exported values to compare, so only a time makes it safe to apply. */
-static void merge_copied_row(const struct merge *merge)
-{
-    if (!is_feed(merge)) {
-        LIST_EDIT(merge, "exists, but its row was exported for another stock level or lot; to "
-                         "overwrite it, empty its cells in the columns exported and version");
-        merge->row->is_refused = true;
-    }
-    merge->row->exported = 0;
-}
-
 static bool has_edited_lot(const struct merge *merge)
 {
     const struct lot_share *share = lot_rows_share(merge->lots, merge->row->lots);
@@ -271,10 +267,6 @@ bool edits_merge(struct noted_level level, const hf_v1_stock *stock)
     struct stock_row *row = stock_list_row(level.list, level.row);
     const struct exported_level *exported = stock_list_exported(level.list, row);
     struct merge merge = {level, row, exported, stock, &level.list->lots, NULL, {.total = 0}};
-    if (exported->is_copied) {
-        merge_copied_row(&merge);
-        return true;
-    }
     row->is_merged = true;
     row->is_observed = stock->observed_at_ms == row->as_of_ms;
     drop_unedited_marks(&merge);

@@ -13,11 +13,13 @@
 
 #include "commands/import/level_notes.h"
 
-/* Reduces a row with exported values. `level.notes` receives the edits that are not applied.
+/* Reduces a row with intact exported values. `level.notes` receives the edits that are not applied.
  * Returns false after reporting a failed call. */
 bool edits_merge(struct noted_level level, const hf_v1_stock *stock);
 
 /* Lists an edited quantity that the ledger has refused, because it has changed meanwhile. */
 void edits_note_changed_quantity(struct noted_level level, int64_t on_hand);
+/* Lists a row whose stock level has changed, or was created, after it was looked up. */
+void edits_note_concurrent_change(struct noted_level level);
 
 #endif

@@ -20,6 +20,7 @@
 
 #include "base/limits.h"
 #include "cli/checks/new_levels.h"
+#include "commands/import/edits/basis.h"
 #include "commands/import/edits/compare_ledger.h"
 #include "commands/import/edits/edits.h"
 #include "commands/import/import_id.h"
@@ -171,12 +172,26 @@ static bool must_exist(const struct stocks_import *run, size_t item)
            !run->was_empty;
 }
 
-/* Returns true if this attempt may only create the stock level. If the row may not overwrite,
- * that is true of every attempt. If the row may overwrite, it is true only of the first attempt,
- * and only if must_exist is false. */
+/* Returns true if this attempt may only create the stock level. If the row may not overwrite, or is
+ * a seed, that is true of every attempt. Otherwise it is true only of the first attempt, and only
+ * if must_exist is false. */
 static bool is_create_only(const struct stocks_import *run, struct attempt attempt)
 {
-    return !overwrites(run, attempt.item) || (attempt.try == 1 && !must_exist(run, attempt.item));
+    return !overwrites(run, attempt.item) || stock_list_row(&run->list, attempt.item)->is_seed ||
+           (attempt.try == 1 && !must_exist(run, attempt.item));
+}
+
+static hf_command_kind next_command(const struct stocks_import *run, size_t item)
+{
+    return run->outcomes[item] == OUTCOME_PENDING ? HF_SET_STOCK : HF_SET_POLICY;
+}
+
+/* Returns NULL if the row's next command has no precondition on the last index. */
+static struct basis *basis_of(const struct stocks_import *run, size_t item)
+{
+    return run->list.bases.len > 0 && ledger_rules_have(&run->rules, BASIS_LEDGER_VERSION)
+               ? basis_find(&run->list, stock_list_row(&run->list, item), next_command(run, item))
+               : NULL;
 }
 
 static struct hash128 make_policy(const struct stocks_import *run, struct attempt attempt,
@@ -199,7 +214,11 @@ static struct hash128 make_policy(const struct stocks_import *run, struct attemp
 static struct hash128 make_row_command(void *user, struct attempt attempt, hf_request *request)
 {
     struct stocks_import *run = user;
-    if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
+    const struct basis *basis = basis_of(run, attempt.item);
+    if (basis != NULL) {
+        basis_expect(basis, request);
+    }
+    if (next_command(run, attempt.item) == HF_SET_POLICY) {
         return make_policy(run, attempt, request);
     }
     return stock_list_make_set(&run->list, attempt.item, is_create_only(run, attempt), attempt.lots,
@@ -333,13 +352,33 @@ static bool finish_unapplied(struct stocks_import *run, size_t item)
     return !stock_row_has_edited_policy(stock_list_row(&run->list, item));
 }
 
+/* Handles a command whose stock level has changed since its basis. Returns like handle_result. */
+static bool handle_changed_basis(struct stocks_import *run, struct attempt attempt,
+                                 struct basis *basis)
+{
+    const struct stock_row *row = stock_list_row(&run->list, attempt.item);
+    hf_command_kind kind = next_command(run, attempt.item);
+    if (attempt.reply->stock != NULL &&
+        basis_renew(basis, &run->list, row, kind, attempt.reply->stock)) {
+        return false;
+    }
+    edits_note_concurrent_change(LEVEL(run, &run->refused, attempt.item));
+    return kind == HF_SET_POLICY || finish_unapplied(run, attempt.item);
+}
+
 /* Returns true if the row is finished, or false if another command must be sent for it. */
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct stocks_import *run = user;
     const hf_stock *stock = result->stock;
-    bool equal = has_row_quantities(stock_list_row(&run->list, attempt.item), stock);
-    if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
+    const struct stock_row *row = stock_list_row(&run->list, attempt.item);
+    bool equal = has_row_quantities(row, stock);
+    struct basis *basis =
+        result->verdict == HF_VERSION_MISMATCH ? basis_of(run, attempt.item) : NULL;
+    if (basis != NULL) {
+        return !is_replayed_refusal(attempt, result) && handle_changed_basis(run, attempt, basis);
+    }
+    if (next_command(run, attempt.item) == HF_SET_POLICY) {
         return handle_policy_result(run, attempt, result);
     }
     if (result->verdict == HF_OK) {
@@ -350,7 +389,8 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         NOTE(run, &run->refused, attempt.item, "is pending approval: %s", result->message);
         return finish_unapplied(run, attempt.item);
     }
-    if (result->verdict == HF_ALREADY_EXISTS && overwrites(run, attempt.item) && attempt.try == 1) {
+    if (result->verdict == HF_ALREADY_EXISTS && overwrites(run, attempt.item) && attempt.try == 1 &&
+        !row->is_seed) {
         /* Overwrite even if the quantity is equal, so that the ledger records the row as
          * applied. */
         return false;
@@ -364,6 +404,8 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         check_existing(run, attempt.item, stock, hf_result_details(result));
     } else if (is_replayed_refusal(attempt, result)) {
         return false;
+    } else if (result->verdict == HF_ALREADY_EXISTS && row->is_seed) {
+        edits_note_concurrent_change(LEVEL(run, &run->refused, attempt.item));
     } else if (result->verdict == HF_ALREADY_EXISTS && !overwrites(run, attempt.item) &&
                stock != NULL) {
         refuse_existing(run, attempt.item, stock);
@@ -633,24 +675,6 @@ static bool check_ledger_version(struct stocks_import *run)
                     run->import->name, first_with_policy->line, IMPORT_POLICY_VERSION, version);
 }
 
-/* Sets `was_empty`, which stays false if the user may not list all stock levels. Returns false
- * after reporting a failed call. This is the import's first call, so an unreachable cluster is
- * detected here. */
-static bool detect_empty_ledger(struct stocks_import *run)
-{
-    struct cli *cli = run->import->cli;
-    hf_stock_list *page;
-    cli_call_begin(cli);
-    hf_verdict verdict = cli_call_end(cli, hf_list_stock(cli->client, 1, "", NULL, &page));
-    bool is_answered = verdict >= 0 || verdict == HF_DENIED;
-    run->was_empty = verdict == HF_OK && page->count == 0 && page->next_page_token[0] == '\0';
-    if (!is_answered) {
-        cli_fail_call(cli, verdict, page->message, NULL);
-    }
-    hf_free(page);
-    return is_answered;
-}
-
 /* Settles the quantity of each row of an export in which it was not edited, or is refused. */
 static void skip_unedited_quantities(struct stocks_import *run)
 {
@@ -664,11 +688,29 @@ static void skip_unedited_quantities(struct stocks_import *run)
     }
 }
 
+/* Sent with its version, such a row would overwrite a stock level that is created meanwhile. */
+static void refuse_missing_levels(struct stocks_import *run)
+{
+    for (size_t i = 0; run->list.exported.len > 0 && i < stock_list_count(&run->list); i++) {
+        struct stock_row *row = stock_list_row(&run->list, i);
+        if (row->is_seed && !row->is_created && !row->is_refused && must_exist(run, i)) {
+            row->is_refused = true;
+            refuse_version_mismatch(run, i, NULL);
+        }
+    }
+}
+
 static bool inspect_ledger(struct stocks_import *run)
 {
-    return stock_list_count(&run->list) == 0 ||
-           (detect_empty_ledger(run) && check_ledger_version(run) &&
-            (!run->import->dry_run || ledger_rules_read_settings(&run->rules, run->import->cli)));
+    struct cli *cli = run->import->cli;
+    if (stock_list_count(&run->list) == 0) {
+        return true;
+    }
+    if (!ledger_is_empty(cli, false, &run->was_empty) || !check_ledger_version(run)) {
+        return false;
+    }
+    refuse_missing_levels(run);
+    return !run->import->dry_run || ledger_rules_read_settings(&run->rules, cli);
 }
 
 static bool send_rows(struct stocks_import *run)
@@ -683,7 +725,7 @@ static bool send_rows(struct stocks_import *run)
         .count = count,
         .what = readable_plural(count, "stock level", "stock levels"),
         .import_id = run->id,
-        .needs_replies = has_side_effects,
+        .needs_replies = has_side_effects || run->list.bases.len > 0,
         .user = run,
         .is_skipped = is_skipped,
         .make = make_row_command,

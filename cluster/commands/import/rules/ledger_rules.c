@@ -57,6 +57,18 @@ bool ledger_rules_require(const struct ledger_rules *rules, struct cli *cli, uns
                     feature, version, rules->version);
 }
 
+bool ledger_is_empty(struct cli *cli, bool counts_retired, bool *is_empty)
+{
+    hf_stock_filter filter = HF_STOCK_FILTER;
+    filter.retired_too = counts_retired;
+    hf_stock_list *page;
+    hf_verdict verdict = CLI_CALL(cli, hf_find_stock(cli->client, &filter, 1, "", NULL, &page));
+    *is_empty = verdict == HF_OK && page->count == 0 && page->next_page_token[0] == '\0';
+    bool is_answered = check_answered(cli, verdict, page->message);
+    hf_free(page);
+    return is_answered;
+}
+
 bool pending_adjustments_visit(struct cli *cli, pending_visitor visit, void *user)
 {
     hf_v1_list_waiting_adjustments_request list = {.size = sizeof list,

@@ -44,6 +44,10 @@ bool ledger_rules_read_settings(struct ledger_rules *rules, struct cli *cli);
 bool ledger_rules_require(const struct ledger_rules *rules, struct cli *cli, unsigned version,
                           const char *feature);
 
+/* Finds out whether the ledger has no stock levels. `is_empty` is false if the user may not list
+ * them. Returns false after reporting that the cluster did not answer. */
+bool ledger_is_empty(struct cli *cli, bool counts_retired, bool *is_empty);
+
 /* Passes each pending adjustment that the user may read to `visit`. Returns false after reporting
  * that the cluster did not answer. */
 typedef void (*pending_visitor)(void *user, const hf_v1_waiting_adjustment *pending);

@@ -54,6 +54,30 @@ static bool is_altered_form(struct bytes sku, struct bytes exported)
            fabs(number - original) <= (has_exponent ? EXPONENT_ERROR * fabs(original) : 0);
 }
 
+/* Replaces a SKU that a spreadsheet has changed. A feed needs the exported one in order to refuse
+ * that stock level, instead of finding it missing. */
+static bool restore_sku(struct stock_reader *reader, struct bytes *sku, struct error *error)
+{
+    const struct table_file *file = reader->file;
+    struct bytes original = reader->exported.sku;
+    remedies_free(table_file_remedies(file));
+    if (!reader->import->restore_skus && !reader->list->is_feed) {
+        remedies_add(table_file_remedies(file), "restore-skus", NULL);
+        return table_file_refuse(
+            file, STOCK_SKU, error,
+            "was exported as \"%.*s\", and a spreadsheet may have changed it; " EXPORTED_SKU_ADVICE,
+            bytes_shown_len(original, SHOWN_SKU_BYTES), (const char *)original.data);
+    }
+    if (!reader->import->restore_skus && reader->exported_fault == EXPORTED_INTACT) {
+        reader->exported_fault = EXPORTED_ALTERED_SKU;
+    }
+    if (reader->list->rows_cover_skus && import_zeroing_option(reader->import) != NULL) {
+        id_table_add(&reader->list->skus, original);
+    }
+    *sku = original;
+    return true;
+}
+
 bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, struct error *error)
 {
     const struct table_file *file = reader->file;
@@ -63,28 +87,19 @@ bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, stru
     if (!reader->is_exported_row) {
         return is_valid;
     }
-    if (!exported_cell_parse(text, &reader->exported_texts, &reader->exported) ||
-        reader->exported.sku.len > LIMIT_ID_BYTES) {
+    bool is_intact = exported_cell_parse(text, &reader->exported_texts, &reader->exported);
+    if (!is_intact && !reader->list->is_feed) {
         return table_file_refuse(file, STOCK_EXPORTED, error,
                                  "is damaged; copy the cell from the original export");
     }
+    reader->exported_fault = is_intact ? EXPORTED_INTACT : EXPORTED_DAMAGED;
     struct bytes original = reader->exported.sku;
     struct bytes cell = is_valid ? *sku : table_file_free_text(file, STOCK_SKU);
-    if (cell.len == 0 || bytes_equal(cell, original) || !is_altered_form(cell, original)) {
+    if (cell.len == 0 || original.len == 0 || bytes_equal(cell, original) ||
+        !is_altered_form(cell, original)) {
         return is_valid;
     }
-    remedies_free(table_file_remedies(file));
-    if (reader->import->restore_skus) {
-        *sku = original;
-        return true;
-    }
-    remedies_add(table_file_remedies(file), "restore-skus", NULL);
-    return table_file_refuse(file, STOCK_SKU, error,
-                             "was exported as \"%.*s\", and a spreadsheet may have changed it; to "
-                             "read the exported SKU, use --restore-skus; if it is a new SKU, empty "
-                             "its cell in the column exported",
-                             bytes_shown_len(original, SHOWN_SKU_BYTES),
-                             (const char *)original.data);
+    return restore_sku(reader, sku, error);
 }
 
 /* ---- the other cells ---- */
@@ -161,9 +176,15 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
             !list->is_feed && is_edited(reader, STOCK_SHORTFALL, row->exported_shortfall,
                                         row->on_hand == 0 ? cell->shortfall : 0),
     };
-    if (!bytes_equal(sku, cell->sku) || (warehouse != 0 ? warehouse : 1) != cell->warehouse ||
-        !take_lot(reader, row, &level)) {
-        level = (struct exported_level){.is_copied = true};
+    enum exported_fault fault = reader->exported_fault;
+    if (fault == EXPORTED_INTACT &&
+        (!bytes_equal(sku, cell->sku) || (warehouse != 0 ? warehouse : 1) != cell->warehouse)) {
+        fault = EXPORTED_OTHER_LEVEL;
+    }
+    if (fault != EXPORTED_INTACT) {
+        level = (struct exported_level){.fault = fault};
+    } else if (!take_lot(reader, row, &level)) {
+        level = (struct exported_level){.fault = EXPORTED_OTHER_LOT};
     } else if (!list->is_feed && table_file_text(reader->file, STOCK_RETIRED).len == 0) {
         row->retired = level.retired; /* the console's exports have no such column */
     }
@@ -182,15 +203,17 @@ void exported_rows_merge(const struct stock_list *list, struct stock_row *sum,
 {
     struct exported_level *merged = stock_list_exported(list, sum);
     const struct exported_level *added = stock_list_exported(list, row);
-    if (added == NULL || (added->is_copied && merged != NULL)) {
+    /* A row that was copied from another lot of the stock level adds a lot. Any other fault applies
+     * to the whole stock level. */
+    if (added == NULL || (added->fault == EXPORTED_OTHER_LOT && merged != NULL)) {
         return;
     }
-    if (merged == NULL || merged->is_copied) {
+    if (merged == NULL || merged->fault == EXPORTED_OTHER_LOT || added->fault > merged->fault) {
         sum->exported = row->exported;
         return;
     }
     if (__builtin_add_overflow(merged->listed_units, added->listed_units, &merged->listed_units)) {
-        merged->is_copied = true;
+        merged->fault = EXPORTED_OTHER_LOT;
     }
     keep_stated(&merged->policy.low_stock_threshold, added->policy.low_stock_threshold);
     keep_stated(&merged->policy.safety_stock, added->policy.safety_stock);

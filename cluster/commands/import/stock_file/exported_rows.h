@@ -7,8 +7,13 @@
 
 #include "stock_reader.h"
 
-/* Reads the current row's SKU, and its exported values into reader->exported. Refuses a SKU that a
- * spreadsheet has changed, unless --restore-skus replaces it. */
+#define EXPORTED_SKU_ADVICE                                                                        \
+    "to read the exported SKU, use --restore-skus; if it is a new SKU, empty its cell in the "     \
+    "column exported"
+
+/* Reads the current row's SKU, and its exported values into reader->exported. Fails for a damaged
+ * cell, and for a SKU that a spreadsheet has changed, unless --restore-skus replaces it. A feed
+ * sets reader->exported_fault instead. */
 bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, struct error *error);
 
 /* Sets row->exported. Call it after the row's other cells are read. */

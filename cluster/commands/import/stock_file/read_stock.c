@@ -339,9 +339,13 @@ static bool take_policy(const struct table_file *file, struct import_policy *pol
 static void take_item(struct stock_reader *reader, struct bytes sku)
 {
     struct error error;
-    if (reader->is_exported_row && bytes_equal(sku, reader->exported.sku) &&
-        !table_file_lacks_id(reader->file, STOCK_ITEM_NAME)) {
-        item_list_expect_name(&reader->list->items, sku, reader->file, reader->exported.name);
+    if (reader->is_exported_row && !table_file_lacks_id(reader->file, STOCK_ITEM_NAME)) {
+        /* Without its own exported name, a row can only name an item that has no name. */
+        bool is_own =
+            reader->exported_fault == EXPORTED_INTACT && bytes_equal(sku, reader->exported.sku);
+        item_list_expect_name(&reader->list->items, sku, reader->file,
+                              is_own ? reader->exported.name
+                                     : table_file_free_text(reader->file, STOCK_ITEM_NAME));
     }
     if (item_list_take(&reader->list->items, sku, reader->file, STOCK_ITEM_NAME, &error)) {
         return;
@@ -386,6 +390,7 @@ static bool is_lot_record(const struct stock_reader *reader)
            table_file_text(reader->file, STOCK_QUANTITY).len == 0;
 }
 
+/* Such a row has no stock level that a feed could refuse, so its exported SKU is used. */
 static bool take_lot_record(struct stock_reader *reader, struct error *error)
 {
     struct lot_row lot = {.quantity = 0};

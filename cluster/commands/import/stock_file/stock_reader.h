@@ -33,6 +33,7 @@ struct stock_reader {
     bool ignores_mark_columns;
     bool is_exported_row; /* true if `exported` describes the current row */
     struct exported_cell exported;
+    enum exported_fault exported_fault; /* of the current row's cell or SKU, in a feed */
     struct buffer exported_texts;
     struct unsellable_columns unsellable;
     bool has_rules;

@@ -124,6 +124,10 @@ bool stock_totals_add(struct stock_reader *reader, struct stock_row *first,
     if (reader->list->lots.columns.is_by_lot) {
         return add_lots_to_row(reader, first, *duplicate, why);
     }
+    const struct exported_level *exported = stock_list_exported(reader->list, first);
+    if (exported != NULL && exported->fault >= EXPORTED_ALTERED_SKU) {
+        return true; /* the feed refuses the stock level anyway */
+    }
     noted_rows_add_line(&reader->summed, duplicate->line);
     return reader->import->sum_duplicates ? add_to_row(first, duplicate, why)
                                           : refuse_duplicate(reader, first->line, why);

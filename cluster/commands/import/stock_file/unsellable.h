@@ -4,7 +4,7 @@
  * Reading records such units in each row. Before anything is sent, they are compared with those
  * that the ledger already withholds. If the file shows more, a stock list stops, and a feed refuses
  * only that stock level, because stale quantities oversell too. console/imports/unsellable.js makes
- * the same comparison, but only with the present stock level, and without is_partly_expired.
+ * the same comparison.
  */
 #ifndef CLUSTER_UNSELLABLE_H
 #define CLUSTER_UNSELLABLE_H
