@@ -10,7 +10,7 @@ console_files = custom_target('console_files', output: 'console_files.c', comman
     'forms/fields.js', 'forms/force.js', 'forms/forms.css', 'forms/lines.js', 'forms/task_dialog.js',
     'forms/outcomes.js', 'forms/review.js', 'forms/warehouse_field.js', 'forms/order_terms.js', 'forms/lookalikes.js',
     'imports/choices.js', 'imports/count_sheet.js', 'imports/entries.js', 'imports/file_form.js', 'imports/groups.js',
-    'imports/exported.js', 'imports/file_lots.js', 'imports/unsellable.js',
+    'imports/basis.js', 'imports/exported.js', 'imports/file_lots.js', 'imports/later_movements.js', 'imports/unsellable.js',
     'imports/imports.css', 'imports/questions.js', 'imports/file_picker.js', 'imports/upload.js', 'imports/wording.js',
     'lots/counts.js', 'lots/fields.js', 'lots/lots.css', 'lots/policies.js', 'lots/preview.js', 'lots/records.js',
     'lots/attention.js', 'lots/expired.js', 'lots/likely_lots.js', 'lots/picking.js', 'scanning/input_method.js',

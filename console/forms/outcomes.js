@@ -75,8 +75,11 @@ export function endSending(command, isApplied) {
   }
 }
 
-/** @param {Plan | undefined} plan @param {Outcome} reply */
-export const outcomeFor = (plan, reply) => plan?.outcomeOf?.(reply) ?? reply;
+/** @param {Plan | undefined} plan @param {Command} command @param {(error: CallError) => void} onWait */
+export async function sendPlanned(plan, command, onWait) {
+  const reply = await send(command, onWait);
+  return plan?.followUp?.(command, reply, onWait) ?? plan?.outcomeOf?.(reply) ?? reply;
+}
 
 /** @param {Outcome} outcome */
 export const isAccepted = ({ verdict }) => verdict === "OK" || verdict === "AWAITS_APPROVAL";
@@ -118,8 +121,9 @@ export function offerAgain(command, plan) {
     clearTimeout(timer);
     again.disabled = drop.disabled = true;
     try {
-      const reply = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
-      const outcome = outcomeFor(plan, reply);
+      const outcome = await sendPlanned(plan, command, (error) =>
+        fill(status, `Request failed: ${error.message}. Retrying…`),
+      );
       if (hasExpiredScans(command, outcome)) {
         close();
         askAboutExpired(command);

@@ -5,7 +5,7 @@
 // the form. A command that gets no reply is offered again in a notification, even after a reload.
 //
 // While a dialog is open, it gets all scans. The entries of its list go with the command, and return if that is refused.
-import { CallError, forget, newCommand, send } from "../calls.js";
+import { CallError, forget, newCommand } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { ledgerNow } from "../live.js";
 import { warn } from "../notices.js";
@@ -26,8 +26,8 @@ import {
   needsRetry,
   offerAgain,
   onChanged,
-  outcomeFor,
   refusalText,
+  sendPlanned,
   tellPending,
 } from "./outcomes.js";
 import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
@@ -56,6 +56,8 @@ import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
  * @property {(string | false)[]} [cautions] consequences that the changes do not show
  * @property {() => void} [onSend] called before each attempt by the user
  * @property {() => void} [onUnchanged] called after an attempt that was refused
+ * @property {(command: Command, outcome: Outcome, onWait: (error: CallError) => void) => Promise<Outcome>} [followUp]
+ *   sends further commands that depend on the outcome, and returns the final one
  * @property {(outcome: Outcome) => Outcome} [outcomeOf] picks the result that stands for independent steps
  * @property {(outcome: Outcome) => Child[] | Promise<Child[]>} done called on success; returns the notification
  * @property {(outcome: Outcome) => string | false} [refused] explains a refusal better than the ledger's message
@@ -482,7 +484,7 @@ class TaskDialog {
     this.#unanswered = { plan, command };
     plan.onSend?.();
     try {
-      const outcome = outcomeFor(plan, await send(command, onWait));
+      const outcome = await sendPlanned(plan, command, onWait);
       this.#unanswered = null;
       if (hasExpiredScans(command, outcome)) {
         this.dialog.close();

@@ -4,9 +4,10 @@ import { itemLabel, readItems } from "../items.js";
 import { hasLedgerVersion } from "../live.js";
 import { mayStock } from "../scope.js";
 import { shift, subject } from "../tasks/levels.js";
-import { policyDifference } from "../tasks/policies.js";
+import { policyDifference, policyParts } from "../tasks/policies.js";
 import { sellableWith } from "../tasks/stock.js";
 import { counted, number } from "../words.js";
+import { expectedIndex } from "./basis.js";
 import { lotChanges } from "./file_lots.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
@@ -20,7 +21,7 @@ import { lotChanges } from "./file_lots.js";
  * @property {number} [lotsIndex]
  * @property {import('../messages.d.ts').HistoryRow[]} [later] the movements after a feed's time
  */
-/** `units` is the expected change of the quantity. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line: number, units?: number, changes: Change[]}} Entry */
+/** `units` is the expected change of the quantity. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line: number, units?: number, changes: Change[], basis?: import('./basis.js').Basis}} Entry */
 /** `omission` says which values of the file are not imported. @typedef {{entries: Entry[], omission: string | false}} Entries */
 
 const MARKS = /** @type {const} */ ([
@@ -42,10 +43,14 @@ function hasOmittedValues(pair) {
 function quantityEntry(pair, onHand, common) {
   const { row, stock } = pair;
   const { sku, warehouse, line, asOf } = row;
-  // Without a time, the quantity replaces the previewed one and no other, so a sale since then is not overwritten.
+  // Without a time, the quantity replaces the previewed one and no other, so a sale or a retirement since then stays.
   const guard = asOf
     ? { asOf }
-    : { expectedVersion: stock?.version ?? 0, force: sellableWith(stock, onHand) < (stock?.reserved ?? 0) };
+    : {
+        expectedVersion: stock?.version ?? 0,
+        ...(stock && expectedIndex(stock)),
+        force: sellableWith(stock, onHand) < (stock?.reserved ?? 0),
+      };
   const marks = MARKS.filter(([part]) => takesMarks(pair) && row[part] !== undefined);
   const label = subject(row, "On hand");
   const units = onHand - (stock?.onHand ?? 0);
@@ -63,11 +68,16 @@ function quantityEntry(pair, onHand, common) {
     lots: row.lots.map(({ lot, quantity, expires, expiresAt }) => ({ lot, quantity, expires, expiresAt })),
   };
   const request = { sku, warehouse, onHand, ...common, ...guard, ...stated, ...lots };
-  return { method: "SetStock", request, sku, warehouse, line, units, changes };
+  /** @type {import('./basis.js').Basis} */
+  const basis = { stock, parts: ["version", "shortfall", "retired", ...marks.map(([part]) => part)] };
+  if (row.lots) {
+    basis.parts.push("observedAt");
+  }
+  return { method: "SetStock", request, sku, warehouse, line, units, changes, basis };
 }
 
-/** @param {Pair[]} pairs @param {{importId?: string}} common fields of each SetStock @returns {Entries} */
-export function levelEntries(pairs, common) {
+/** @param {Pair[]} pairs @param {{importId?: string}} common fields of each SetStock @param {boolean} isFeed @returns {Entries} */
+export function levelEntries(pairs, common, isFeed) {
   /** @type {Entry[]} */
   const entries = [];
   for (const pair of pairs) {
@@ -80,8 +90,15 @@ export function levelEntries(pairs, common) {
     }
     const { fields, changes } = policyDifference(pair.row, pair.stock, policy);
     if (changes.length > 0) {
-      const request = { sku, warehouse, importId: common.importId, ...fields };
-      entries.push({ method: "SetPolicy", request, sku, warehouse, line, changes });
+      const request = {
+        sku,
+        warehouse,
+        importId: common.importId,
+        ...fields,
+        ...(!isFeed && expectedIndex(pair.stock)),
+      };
+      const basis = { stock: pair.stock, parts: policyParts.map(({ part }) => part).filter((part) => part in fields) };
+      entries.push({ method: "SetPolicy", request, sku, warehouse, line, changes, basis });
     }
   }
   const omitted = pairs.filter(hasOmittedValues).length;

@@ -1,8 +1,8 @@
 // The column `exported` of an export of the inventory, and the merge that reduces such a file to its edited cells.
 // cluster/files/exported_cell.h describes the cell, and cluster/commands/import/edits/edits.h the rules.
 import { itemName } from "../items.js";
-import { readWhole } from "../paging.js";
 import { unitsIn } from "./file_lots.js";
+import { movementsAfter } from "./later_movements.js";
 
 /** @typedef {import('../messages.d.ts').Stock} Stock */
 /** @typedef {import('./entries.js').Pair} Pair */
@@ -13,8 +13,11 @@ import { unitsIn } from "./file_lots.js";
 const POLICIES = /** @type {const} */ (["lowStockThreshold", "safetyStock", "backorderLimit"]);
 const MARKS = /** @type {const} */ (["damaged", "inspection"]);
 const OUTDATED = "the edited value has changed since the export";
-const NO_MOVEMENTS = ["SET", "COUNT", "CORRECTION", "BLOCKED_SALE"];
-const MAX_MOVEMENTS = 100000;
+const FAULTS = {
+  copied: "the row was exported for another stock level or lot",
+  alteredSku: "the SKU differs from the exported one, and a spreadsheet may have changed it (see More options)",
+  damaged: "the cell in the column “exported” is damaged",
+};
 
 /** @param {Stock} stock @param {string} [name] */
 function exportedCell(stock, name = "") {
@@ -88,25 +91,14 @@ function quantitiesOf({ row, exported, stock, lots: now = [], unassigned = stock
 export async function loadLaterMovements(pairs) {
   for (const pair of pairs) {
     const { stock, row } = pair;
-    const { sku, warehouse, asOf, exported } = row;
-    if (!stock || !asOf || !exported || exported.isCopied) {
+    const { asOf, exported } = row;
+    if (!stock || !asOf || !exported || exported.fault) {
       continue;
     }
     const { rest, lots, marks } = quantitiesOf({ ...pair, stock, exported });
     const keepsSome = row.lots !== undefined || rest.value === rest.exported;
     if (keepsSome && [rest, ...lots, ...marks].some((each) => each.value !== each.exported)) {
-      const minLogIndex = pair.lotsIndex ?? Number(stock.lastIndex);
-      /** @type {import('../messages.d.ts').HistoryRow[]} */
-      const history = await readWhole(
-        "ListHistory",
-        "rows",
-        { sku, warehouse, since: asOf, minLogIndex },
-        MAX_MOVEMENTS,
-      );
-      pair.later = history.filter(
-        ({ op, logIndex, time = "", occurredAt = time }) =>
-          Number(logIndex) <= minLogIndex && !NO_MOVEMENTS.includes(op) && Date.parse(occurredAt) > Date.parse(asOf),
-      );
+      pair.later = await movementsAfter(stock, asOf, pair.lotsIndex);
     }
   }
 }
@@ -166,13 +158,13 @@ function mergeQuantities(merge) {
 export function mergeEdits(pair) {
   const { row, stock } = pair;
   const { line, sku, warehouse, exported } = row;
-  if (!exported || !stock || (exported.isCopied && row.asOf)) {
-    return { pair, problems: [] };
-  }
   /** @type {LevelRow} */
   const edits = { line, sku, warehouse, policy: {} };
-  if (exported.isCopied) {
-    return { pair: { row: edits, stock }, problems: ["the row was exported for another stock level or lot"] };
+  if (exported?.fault && (stock || exported.fault !== "copied")) {
+    return { pair: { row: edits, stock }, problems: [FAULTS[exported.fault]] };
+  }
+  if (!exported || !stock) {
+    return { pair, problems: [] };
   }
   const problems = new Set();
   const quantities = mergeQuantities({ ...pair, stock, exported });

@@ -22,6 +22,9 @@ function rowsOf({ levels = [], items = [], counts, costs }) {
 
 /** The first values of a field, as they were understood. @param {Reading} reading @param {string} name */
 function sampleOf(reading, name) {
+  if (name === "exported") {
+    return "Each row's values at the time of the export";
+  }
   const isItemField = name === "item_name" || name === "barcode";
   const key = { item_name: "name", unit_cost: "cost" }[name] ?? name.replace(/_(.)/g, (_, next) => next.toUpperCase());
   /** @type {Record<string, any>[]} */

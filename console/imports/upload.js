@@ -29,7 +29,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {boolean} isComplete the file still has the rows of all its lots
  * @property {boolean} hasEditedMarks
  * @property {boolean} hasOtherEdits of the shortfall or the policies for lots
- * @property {boolean} isCopied the row was exported for another stock level, so no value is known
+ * @property {'copied' | 'alteredSku' | 'damaged'} [fault] why no value is known; only a feed has the last two
  */
 
 /**
@@ -50,7 +50,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {boolean} [hasLotPolicy]
  * @property {boolean} [statesMarks] damaged and inspection also apply to an existing stock level
  * @property {Exported} [exported]
- * @property {{units: number, stop: number, isMarks: boolean, isCertain: boolean}} [unsellable] `stop` is an index into the reading's `unsellable`
+ * @property {{units: number, stop: number, isMarks: boolean, isPartlyExpired: boolean, isCertain: boolean}} [unsellable] `stop` is an index into the reading's `unsellable`
  * @property {boolean} [isEdited] set by mergeEdits if the quantity is to be sent
  */
 

@@ -5,6 +5,7 @@ import { el } from "../dom.js";
 import { field, fieldRow, hint, Slip, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { sendRenewed } from "../imports/basis.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
 import { loadLaterMovements, mergeEdits } from "../imports/exported.js";
 import { loadLots, lotChanges, omittedLots, refuseNewRecalls, unitsIn, UNREAD_LOTS } from "../imports/file_lots.js";
@@ -55,13 +56,14 @@ function reasonToSkip(pair) {
  * first. A feed asks none, and skips those rows.
  * @param {import('../imports/upload.js').Reading} reading @param {Pair[]} all
  */
-function sortOut(reading, all) {
-  const merged = all.map(mergeEdits).map(({ pair, problems }) => {
+async function sortOut(reading, all) {
+  const merged = [];
+  for (const { pair, problems } of all.map(mergeEdits)) {
     const reason = reasonToSkip(pair);
-    const stop = reason ? undefined : unsellableStop(reading, pair);
+    const stop = reason ? undefined : await unsellableStop(reading, pair);
     const refusal = stop && `the stock level ${withoutAdvice(stop.text)} (see More options)`;
-    return { pair, problems, stop, reason: reason ?? refusal };
-  });
+    merged.push({ pair, problems, stop, reason: reason ?? refusal });
+  }
   const listed = merged.flatMap(({ pair, problems, reason }) =>
     (reason ? [reason] : problems).map((problem) => ({ row: pair.row, problem })),
   );
@@ -127,7 +129,7 @@ async function limitCaution(entries) {
 function leftoversOf(entries, results) {
   /** @type {Record<string, string>} */
   const problems = {
-    VERSION_MISMATCH: "The quantity changed after the preview. Import the file again if it is still right.",
+    VERSION_MISMATCH: "The stock level changed after the preview. Import the file again if it is still right.",
     ALREADY_EXISTS: "The stock level was created after the preview.",
     AWAITS_APPROVAL: "The change is large, and awaits approval.",
   };
@@ -171,7 +173,11 @@ async function pairsOf({ levels = [], hasWarehouses }, data) {
   const rows = levels.map((row) =>
     chosen === undefined || chosen === row.warehouse
       ? row
-      : { ...row, warehouse: chosen, exported: row.exported && { ...row.exported, isCopied: true } },
+      : {
+          ...row,
+          warehouse: chosen,
+          exported: row.exported && { fault: /** @type {const} */ ("copied"), ...row.exported },
+        },
   );
   rows.sort((a, b) => a.line - b.line);
   const own = rows.filter(({ sku, warehouse }) => mayStock(sku, warehouse));
@@ -188,7 +194,8 @@ async function planImport(form, data, onDone) {
   form.fixed = { "as-of": timeOf(data, "asOf") ?? "" };
   const reading = await form.rows();
   const { levels = [], items = [], net } = reading;
-  if (!hasItems() && (items.length > 0 || levels.some(({ asOf }) => asOf))) {
+  const isFeed = levels.some(({ asOf }) => asOf);
+  if (!hasItems() && (items.length > 0 || isFeed)) {
     throw new Slip(
       "Names, barcodes and “Quantities as of” need ledger version 4. Leave them out, or run: holdfast cluster upgrade",
     );
@@ -196,13 +203,13 @@ async function planImport(form, data, onDone) {
   const all = await pairsOf(reading, data);
   await loadLots(all);
   await loadLaterMovements(all);
-  const { pairs, skipped, stops } = sortOut(reading, all);
+  const { pairs, skipped, stops } = await sortOut(reading, all);
   form.ask(reading, stops);
   refuseUnstockedPolicies(pairs);
   await refuseNewRecalls(reading, pairs);
 
   const importId = newImportId();
-  const ofLevels = levelEntries(pairs, { ...net, importId: hasItems() ? importId : undefined });
+  const ofLevels = levelEntries(pairs, { ...net, importId: hasItems() ? importId : undefined }, isFeed);
   const ofItems = await itemEntries(items);
   const entries = [...ofLevels.entries, ...ofItems.entries];
   const omissions = [
@@ -236,6 +243,7 @@ async function planImport(form, data, onDone) {
     ],
     onSend: () =>
       rememberImport(importId, form.file.name, entries.length, !hasItems() || ofLevels.entries.length === 0),
+    followUp: (command, outcome, onWait) => sendRenewed(entries, command, outcome, onWait),
     done({ results = [] }) {
       onDone([
         ...leftoversOf(entries, results),

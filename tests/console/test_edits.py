@@ -98,6 +98,7 @@ class Edits(NewNode, Exporting):
         content = self.export("As shown").replace(",30,30,", ",30,35,")
         self.holdfast("order", "sell", "o", "MUG=4")
         self.start_import(content)
+        self.user.sees("Each row's values at the time of the export", ".file-form")
         self.enter_now("asOf")
         self.preview("Apply 1 change")
         self.apply()
@@ -124,6 +125,46 @@ class Edits(NewNode, Exporting):
         self.preview()
         self.apply()
         self.assertEqual(self.rows("stock", "get", "MILK", "-o", "json")[0]["stock"]["on_hand"], 14)
+
+    def test_changes_after_the_preview(self):
+        self.holdfast("import", "-", stdin=b"sku,on_hand\nHELD,5\nSHORT,0\n")
+        self.holdfast("order", "sell", "a", "SHORT=1", "--force")
+        rows = ("00417,50,", "MUG,40,2", "POT,50,2", "HELD,50,2", "SHORT,50,", "NEW,50,2", "TAKEN,50,2")
+        self.start_import("sku,on_hand,safety_stock\n" + "\n".join(rows))
+        self.preview("Apply 11 changes")
+        for command in (
+            "stock retire 00417",
+            "stock policy MUG --safety-stock 9",
+            "order sell b POT=1",
+            "order reserve c HELD=1",
+            "order sell d SHORT=1 --force",
+            "stock set TAKEN 20",
+            "stock policy TAKEN --safety-stock 9",
+        ):
+            self.holdfast(*command.split())
+        self.assertIn("6 changes were not applied", self.apply())
+        self.assertEqual(
+            self.levels(), {"00417": 36, "MUG": 40, "POT": 29, "HELD": 50, "SHORT": 0, "NEW": 50, "TAKEN": 20}
+        )
+        self.assertEqual(
+            self.levels("safety_stock"), {"00417": 0, "MUG": 9, "POT": 2, "HELD": 2, "SHORT": 0, "NEW": 2, "TAKEN": 9}
+        )
+        self.assertTrue(self.levels("retired")["00417"])
+
+    def test_a_feed_skips_rows_without_their_own_exported_values(self):
+        self.holdfast("stock", "set", "PAN", 20)
+        rows = list(csv.DictReader(io.StringIO(self.export("For programs"))))
+        bolt, mug, pan, pot = rows
+        self.holdfast("order", "sell", "o", "POT=4")
+        rows.append(mug | {"sku": "JUG"})
+        bolt["sku"], pot["exported"], pan["exported"], mug["on_hand"] = "417", mug["exported"], "sku=PAN&on", 41
+        content = io.StringIO()
+        csv.writer(content).writerows([bolt.keys(), *(row.values() for row in rows)])
+        self.start_import(content.getvalue())
+        self.enter_now("asOf")
+        self.preview("Apply 2 changes", "exported for another stock level", "is damaged", "the SKU differs")
+        self.apply()
+        self.assertEqual(self.levels(), {"00417": 36, "JUG": 40, "MUG": 41, "PAN": 20, "POT": 26})
 
     def test_the_page_states_the_limit_in_changes(self):
         self.user.visit("#/import", "10,000 rows and 10,000 changes")
@@ -196,6 +237,20 @@ class Unsellable(NewNode, Exporting):
         self.preview("1 row is skipped", FILES[0].message)
         self.apply()
         self.assertEqual(self.levels("available"), {"KNOWN": 6, "OK": 7, "X": 1})
+
+    def test_a_feed_whose_units_were_withheld_at_its_time(self):
+        self.holdfast("import", "-", stdin=LOTS)
+        self.holdfast("import", "-", stdin=b"sku,on_hand,damaged\nMORE,10,2\nREPAIRED,10,2\nTEA,9,0\n")
+        self.open_console()
+        rows = ("MILK,16,,2020-01-31", "TEA,20,,2020-01-31", "MORE,12,3,", "REPAIRED,12,2,")
+        self.start_import("sku,on_hand,damaged,earliest_expiry\n" + "\n".join(rows))
+        self.enter_now("asOf")
+        for sku in ("MORE", "REPAIRED"):
+            self.holdfast("stock", "mark", sku, 2, "--from", "damaged", "--as", "sellable")
+        self.preview("Apply 2 changes")
+        self.apply()
+        available = {row["sku"]: row["available"] for row in self.rows("stock", "list", "-o", "json")}
+        self.assertEqual(available, {"MILK": 6, "MORE": 10, "REPAIRED": 12, "TEA": 9})
 
 
 if __name__ == "__main__":

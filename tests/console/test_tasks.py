@@ -542,7 +542,7 @@ class Guards(Case):
         self.preview("20 30")
         command("DeductNow", orderId=self.tag, lines=lines((self.pot, 1)))
         self.apply("Apply 2 changes", "1 change was not applied")
-        self.user.sees("The quantity changed after the preview")
+        self.user.sees("The stock level changed after the preview")
         self.assertEqual(level(self.pot) + level(self.mug), [19, 60])
 
     def test_an_edited_export_skips_what_was_sold_since(self) -> None:
