@@ -1,6 +1,7 @@
 /* metrics_text.c - formats the lines of the Prometheus text format (metrics_text.h). */
 #include "base/metrics_text.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -27,6 +28,35 @@ void metric_begin(struct metrics_text *text, enum metric_type type, const char *
     text->name = name;
 }
 
+/* Returns true if the text begins with what append_character writes for a hidden byte. */
+static bool looks_escaped(struct bytes text)
+{
+    return text.len >= 4 && bytes_begin_with(text, BYTES_LITERAL("\\x")) &&
+           isxdigit(text.data[2]) && isxdigit(text.data[3]);
+}
+
+/* Appends the first character of a label's value, and returns its length. The format has escapes
+ * only for a line feed, a quote and a backslash. So the value gets the text \xNN for each byte of
+ * another invisible character, or of invalid UTF-8. The backslash of such a text in the original is
+ * replaced likewise, because two series must not end up with the same labels. */
+static size_t append_character(struct buffer *out, struct bytes text)
+{
+    size_t len;
+    uint32_t character = bytes_character(text, &len);
+    if (character == '\n') {
+        buffer_append(out, "\\n", 2);
+    } else if (character_is_hidden(character) || bytes_character_len(text) == 0 ||
+               looks_escaped(text)) {
+        for (size_t i = 0; i < len; i++) {
+            buffer_printf(out, "\\\\x%02x", text.data[i]);
+        }
+    } else {
+        buffer_append(out, "\\", character == '"' || character == '\\' ? 1 : 0);
+        buffer_append(out, text.data, len);
+    }
+    return len;
+}
+
 void metric_label_bytes(struct metrics_text *text, const char *name, struct bytes value)
 {
     struct buffer *labels = &text->labels;
@@ -34,16 +64,8 @@ void metric_label_bytes(struct metrics_text *text, const char *name, struct byte
         return;
     }
     buffer_printf(labels, "%s%s=\"", labels->len != 0 ? "," : "", name);
-    for (size_t i = 0; i < value.len; i++) {
-        uint8_t byte = value.data[i];
-        if (byte == '\n') {
-            buffer_append(labels, "\\n", 2);
-            continue;
-        }
-        if (byte == '"' || byte == '\\') {
-            buffer_append(labels, "\\", 1);
-        }
-        buffer_append(labels, &byte, 1);
+    for (size_t at = 0; at < value.len;) {
+        at += append_character(labels, bytes_of(value.data + at, value.len - at));
     }
     buffer_append(labels, "\"", 1);
 }

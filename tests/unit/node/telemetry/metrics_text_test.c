@@ -1,6 +1,8 @@
 /* Figures as Prometheus reads them; and calls by how they have ended. */
 #include "cmocka_test.h"
 
+#include <stdio.h>
+
 #include "rpc/call_times.h"
 #include "services/service.h"
 
@@ -34,6 +36,30 @@ static void samples_have_their_form(void **state)
                       "sold_total 3\n"
                       "# HELP off_seconds Off.\n# TYPE off_seconds gauge\n"
                       "off_seconds -0.007\noff_seconds 1234.567\n");
+}
+
+static void labels_have_no_control_bytes(void **state)
+{
+    static const char *const cases[][2] = {
+        {"a\033[2J\r\t\177", "a\\\\x1b[2J\\\\x0d\\\\x09\\\\x7f"},
+        {"\xc2\x9b \xe2\x80\xa8", "\\\\xc2\\\\x9b \\\\xe2\\\\x80\\\\xa8"},
+        {"\xff\xef\xbf\xbd", "\\\\xff\xef\xbf\xbd"},
+        {"a\\x1b", "a\\\\x5cx1b"}, /* must differ from the label of a control byte */
+        {"a\\xl\\x1", "a\\\\xl\\\\x1"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        char expected[100];
+        struct buffer out = {0};
+        struct metrics_text text = metrics_text_begin(&out);
+        metric_begin(&text, METRIC_GAUGE, "m", "M.");
+        buffer_clear(&out);
+        metric_label(&text, "sku", cases[i][0]);
+        metric_number(&text, 1);
+        metrics_text_end(&text);
+        snprintf(expected, sizeof expected, "m{sku=\"%s\"} 1\n", cases[i][1]);
+        assert_text(&out, expected);
+    }
 }
 
 static void durations_are_summed_up(void **state)
@@ -123,6 +149,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(samples_have_their_form),
+        cmocka_unit_test(labels_have_no_control_bytes),
         cmocka_unit_test(durations_are_summed_up),
         cmocka_unit_test(calls_stand_under_how_they_ended),
     };
