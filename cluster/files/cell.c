@@ -57,7 +57,7 @@ static struct bytes take_digits(struct bytes *text)
     return digits;
 }
 
-static bool skip_prefix(struct bytes *text, const char *what)
+static inline bool skip_prefix(struct bytes *text, const char *what)
 {
     size_t len = strlen(what);
     if (text->len < len || memcmp(text->data, what, len) != 0) {
@@ -470,8 +470,10 @@ bool cell_is_set(struct bytes cell)
 bool cell_is_total(struct bytes cell)
 {
     static const char *const names[] = {"total", "totals", "grand_total", "subtotal", "sum"};
+    /* An export tests every text, so the first letter rules out most of them. */
+    int first = cell.len > 0 && !is_filler(cell.data[0]) ? tolower(cell.data[0]) : 0;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        if (cell_is_name(cell, names[i])) {
+        if ((first == 0 || first == names[i][0]) && cell_is_name(cell, names[i])) {
             return true;
         }
     }
@@ -520,8 +522,9 @@ static bool begins_formula(struct bytes text)
 {
     static const char *const signs[] = {
         "=", "+", "-", "@", "\xef\xbc\x9d", "\xef\xbc\x8b", "\xef\xbc\x8d", "\xef\xbc\xa0"};
-    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
-        if (bytes_begin_with(text, bytes_of_string(signs[i]))) {
+    for (size_t i = 0; text.len > 0 && i < sizeof signs / sizeof *signs; i++) {
+        if (text.data[0] == (uint8_t)signs[i][0] &&
+            bytes_begin_with(text, bytes_of_string(signs[i]))) {
             return true;
         }
     }

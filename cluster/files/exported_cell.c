@@ -2,9 +2,9 @@
 #include "exported_cell.h"
 
 #include <ctype.h>
-#include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/json_text.h"
 #include "base/limits.h"
 
 /* Far above any quantity or time, and low enough that sums cannot overflow. */
@@ -32,7 +32,8 @@ void exported_cell_append(struct buffer *out, const struct exported_cell *cell)
     append_text(out, "&name=", cell->name);
 #define X(key)                                                                                     \
     if (cell->key != 0) {                                                                          \
-        buffer_printf(out, "&" #key "=%" PRId64, cell->key);                                       \
+        buffer_append_bytes(out, BYTES_LITERAL("&" #key "="));                                     \
+        json_append_int(out, cell->key);                                                           \
     }
     EXPORTED_NUMBERS(X)
 #undef X

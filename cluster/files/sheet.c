@@ -4,8 +4,8 @@
 #include "sheet.h"
 
 #include <assert.h>
-#include <inttypes.h>
 
+#include "base/json_text.h"
 #include "cell.h"
 
 static void write_line(struct sheet *sheet)
@@ -19,9 +19,12 @@ static void write_line(struct sheet *sheet)
  * separator, or if it has leading or trailing spaces. */
 static void append_field(struct buffer *line, struct bytes text)
 {
+    static const bool needs_quotes[UINT8_MAX + 1] = {
+        [','] = true,  [';'] = true,  ['"'] = true, ['\r'] = true,
+        ['\n'] = true, ['\t'] = true, ['|'] = true};
     bool is_plain = bytes_trim(text).len == text.len;
-    for (size_t i = 0; is_plain && i < text.len; i++) {
-        is_plain = strchr(",;\"\r\n\t|", text.data[i]) == NULL;
+    for (size_t i = 0; i < text.len; i++) {
+        is_plain &= !needs_quotes[text.data[i]];
     }
     if (is_plain) {
         buffer_append_bytes(line, text);
@@ -56,7 +59,7 @@ void sheet_end(struct sheet *sheet)
 
 /* ---- cells ---- */
 
-static void begin_row(struct sheet *sheet)
+static inline void begin_row(struct sheet *sheet)
 {
     if (sheet->as_json && sheet->column == 0) {
         sheet->json = json_into(&sheet->line);
@@ -64,7 +67,7 @@ static void begin_row(struct sheet *sheet)
     }
 }
 
-static void begin_cell(struct sheet *sheet)
+static inline void begin_cell(struct sheet *sheet)
 {
     begin_row(sheet);
     if (sheet->as_json) {
@@ -74,7 +77,7 @@ static void begin_cell(struct sheet *sheet)
     }
 }
 
-static void end_cell(struct sheet *sheet)
+static inline void end_cell(struct sheet *sheet)
 {
     sheet->column++;
     if (sheet->columns[sheet->column] == NULL) {
@@ -88,6 +91,10 @@ static void end_cell(struct sheet *sheet)
 
 void sheet_text(struct sheet *sheet, const char *text)
 {
+    if (!sheet->as_json && (text == NULL || *text == '\0')) {
+        sheet_none(sheet);
+        return;
+    }
     struct bytes cell = bytes_of_string(text);
     begin_cell(sheet);
     if (sheet->as_json) {
@@ -111,7 +118,7 @@ void sheet_int(struct sheet *sheet, int64_t value)
     if (sheet->as_json) {
         json_put_int(&sheet->json, value);
     } else {
-        buffer_printf(&sheet->line, "%" PRId64, value);
+        json_append_int(&sheet->line, value);
     }
     end_cell(sheet);
 }
@@ -122,7 +129,7 @@ void sheet_uint(struct sheet *sheet, uint64_t value)
     if (sheet->as_json) {
         json_put_uint(&sheet->json, value);
     } else {
-        buffer_printf(&sheet->line, "%" PRIu64, value);
+        json_append_uint(&sheet->line, value);
     }
     end_cell(sheet);
 }
@@ -159,7 +166,7 @@ void sheet_time(struct sheet *sheet, int64_t time_ms)
     if (sheet->as_json) {
         json_put_text(&sheet->json, bytes_of_string(time_text(time_ms, text)));
     } else {
-        buffer_printf(&sheet->line, "%s", time_text(time_ms, text));
+        buffer_append_bytes(&sheet->line, bytes_of_string(time_text(time_ms, text)));
     }
     end_cell(sheet);
 }

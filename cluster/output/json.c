@@ -85,13 +85,13 @@ void json_put_uint(struct json *json, uint64_t value)
 void json_put_bool(struct json *json, bool value)
 {
     begin_value(json);
-    buffer_printf(json->out, "%s", value ? "true" : "false");
+    buffer_append_bytes(json->out, value ? BYTES_LITERAL("true") : BYTES_LITERAL("false"));
 }
 
 void json_put_null(struct json *json)
 {
     begin_value(json);
-    buffer_printf(json->out, "null");
+    buffer_append_bytes(json->out, BYTES_LITERAL("null"));
 }
 
 void json_put_string(struct json *json, const char *text)
@@ -160,6 +160,32 @@ void json_field_time(struct json *json, const char *key, int64_t time_ms)
     json_field_text(json, key, time_text(time_ms, text));
 }
 
+#define FIRST_TIME_MS INT64_C(-62135596800000) /* in the year 1 */
+#define LAST_TIME_MS  INT64_C(253402300799999) /* in the year 9999 */
+#define DAY_SECONDS   86400
+
+/* The times of a list are often on the same day, so the last date is kept. */
+static const struct tm *date_at(time_t midnight)
+{
+    static _Thread_local time_t known = 1; /* not a midnight */
+    static _Thread_local struct tm date;
+    if (midnight != known) {
+        gmtime_r(&midnight, &date);
+        known = midnight;
+    }
+    return &date;
+}
+
+/* Writes `count` digits and a separator. strftime is too slow for long lists. */
+static char *put_digits(char *at, int value, int count, char separator)
+{
+    for (int i = count - 1; i >= 0; i--, value /= 10) {
+        at[i] = (char)('0' + value % 10);
+    }
+    at[count] = separator;
+    return at + count + 1;
+}
+
 const char *time_text(int64_t time_ms, char out[TIME_TEXT_BYTES])
 {
     int64_t rest_ms = time_ms % 1000;
@@ -170,15 +196,18 @@ const char *time_text(int64_t time_ms, char out[TIME_TEXT_BYTES])
         rest_ms += 1000;
         seconds--;
     }
-    time_t when = (time_t)seconds;
-    struct tm utc;
-    char date[TIME_TEXT_BYTES - 8]; /* leaves space in `out` for the milliseconds and the "Z" */
-    /* Only a faulty server sends a time that struct tm cannot hold. Print it as the raw number. */
-    if (gmtime_r(&when, &utc) == NULL ||
-        strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%S", &utc) == 0) {
+    if (time_ms < FIRST_TIME_MS || time_ms > LAST_TIME_MS) { /* only from a faulty server */
         snprintf(out, TIME_TEXT_BYTES, "%" PRId64 "ms", time_ms);
         return out;
     }
-    snprintf(out, TIME_TEXT_BYTES, "%s.%03dZ", date, (int)rest_ms);
+    int second = (int)((seconds % DAY_SECONDS + DAY_SECONDS) % DAY_SECONDS);
+    const struct tm *date = date_at((time_t)(seconds - second));
+    char *at = put_digits(out, date->tm_year + 1900, 4, '-');
+    at = put_digits(at, date->tm_mon + 1, 2, '-');
+    at = put_digits(at, date->tm_mday, 2, 'T');
+    at = put_digits(at, second / 3600, 2, ':');
+    at = put_digits(at, second / 60 % 60, 2, ':');
+    at = put_digits(at, second % 60, 2, '.');
+    *put_digits(at, (int)rest_ms, 3, 'Z') = '\0';
     return out;
 }

@@ -24,15 +24,33 @@ void table_widen(void)
     is_wide = true;
 }
 
+/* Returns the length of the longest prefix of printable ASCII, in which each byte is shown as it is
+ * and is one column wide. */
+static size_t plain_len(struct bytes text)
+{
+    size_t len = 0;
+    while (len < text.len && text.data[len] >= ' ' && text.data[len] <= '~') {
+        len++;
+    }
+    return len;
+}
+
 void append_printable(struct buffer *out, struct bytes text)
 {
+    size_t plain = plain_len(text);
+    buffer_append(out, text.data, plain);
+    if (plain == text.len) {
+        return;
+    }
+    text = bytes_of(text.data + plain, text.len - plain);
     bool utf8 = bytes_is_utf8(text);
     while (text.len > 0) {
         size_t len;
         uint32_t character = bytes_character(text, &len);
         bool shown = !character_is_hidden(character) && (utf8 || text.data[0] < 0x80);
-        for (size_t i = 0; i < len; i++) {
-            buffer_printf(out, shown ? "%c" : "\\x%02x", text.data[i]);
+        buffer_append(out, text.data, shown ? len : 0);
+        for (size_t i = 0; !shown && i < len; i++) {
+            buffer_printf(out, "\\x%02x", text.data[i]);
         }
         text = bytes_of(text.data + len, text.len - len);
     }
@@ -68,16 +86,29 @@ void append_name(struct buffer *out, struct bytes name)
 
 /* Returns the display width of a text. A combining accent has width 0, and a wide character has
  * width 2. */
-static size_t width_of(struct bytes rest)
+static size_t width_of(struct bytes text)
 {
-    size_t width = 0;
-    while (rest.len > 0) {
-        size_t len;
-        int columns = wcwidth((wchar_t)bytes_character(rest, &len));
+    size_t width = plain_len(text);
+    for (size_t at = width, len; at < text.len; at += len) {
+        int columns =
+            wcwidth((wchar_t)bytes_character(bytes_of(text.data + at, text.len - at), &len));
         width += columns >= 0 ? (size_t)columns : 1;
-        rest = bytes_of(rest.data + len, rest.len - len);
     }
     return width;
+}
+
+static void append_spaces(struct buffer *out, size_t count)
+{
+    if (count > 0) {
+        memset(buffer_reserve(out, count), ' ', count);
+        out->len += count;
+    }
+}
+
+static void append_line_break(struct buffer *out, size_t indent)
+{
+    buffer_append(out, "\n", 1);
+    append_spaces(out, indent);
 }
 
 void append_wrapped(struct buffer *out, size_t indent, size_t line_width, const char *text)
@@ -87,22 +118,23 @@ void append_wrapped(struct buffer *out, size_t indent, size_t line_width, const 
         size_t len = strcspn(text, " \n");
         size_t width = width_of(bytes_of(text, len));
         if (column > indent && column + 1 + width > line_width) {
-            buffer_printf(out, "\n%*s", (int)indent, "");
+            append_line_break(out, indent);
             column = indent;
         }
-        buffer_printf(out, "%s%.*s", column > indent ? " " : "", (int)len, text);
+        append_spaces(out, column > indent ? 1 : 0);
+        buffer_append(out, text, len);
         column += column > indent ? width + 1 : width;
         text += len;
         /* Keep a line break from the text. Indent the next line, unless it is empty. */
         if (*text == '\n') {
-            buffer_printf(out, "\n%*s", text[1] != '\n' ? (int)indent : 0, "");
+            append_line_break(out, text[1] != '\n' ? indent : 0);
             column = indent;
         }
         if (*text != '\0') {
             text++; /* skip the space or newline */
         }
     }
-    buffer_printf(out, "\n");
+    append_line_break(out, 0);
 }
 
 struct heading {
@@ -184,7 +216,8 @@ void table_texts(struct table *table, const char *const *texts)
 {
     struct buffer all = {0};
     for (; *texts != NULL; texts++) {
-        buffer_printf(&all, "%s%s", all.len > 0 && **texts != '\0' ? ", " : "", *texts);
+        buffer_append(&all, ", ", all.len > 0 && **texts != '\0' ? 2 : 0);
+        buffer_append_bytes(&all, bytes_of_string(*texts));
     }
     buffer_append(&all, "", 1);
     table_text(table, (const char *)all.data);
@@ -255,19 +288,15 @@ static bool text_fits(const struct table *table, size_t start, const char *text)
  * indented lines below the row. */
 static void write_wrapped(struct table *table, size_t column, const char *text)
 {
-    struct buffer lines = {0};
     size_t indent = start_of(table, column);
     if (!text_fits(table, indent, text)) {
         indent = BELOW_INDENT;
         table->blanks = indent;
-        fputc('\n', table->out);
+        append_line_break(&table->line, 0);
     }
-    append_wrapped(&lines, indent, table->line_width, text);
-    /* Write the pending spaces, and then the text without its final newline, which write_cell
-     * adds. */
-    fprintf(table->out, "%*s%.*s", (int)table->blanks, "", (int)lines.len - 1,
-            (const char *)lines.data);
-    buffer_free(&lines);
+    append_spaces(&table->line, table->blanks);
+    append_wrapped(&table->line, indent, table->line_width, text);
+    table->line.len--; /* write_cell adds the final newline */
 }
 
 /* Writes a cell of a visible column. Gaps and padding collect in table->blanks, and are written
@@ -280,7 +309,8 @@ static void write_shown(struct table *table, size_t column, const char *text)
     if (*text != '\0' && heading.wraps) {
         write_wrapped(table, column, text);
     } else if (*text != '\0') {
-        fprintf(table->out, "%*s%s", (int)table->blanks, "", text);
+        append_spaces(&table->line, table->blanks);
+        buffer_append_bytes(&table->line, bytes_of_string(text));
     }
     if (*text != '\0') {
         table->blanks = 0; /* the pending spaces were written before the text */
@@ -294,7 +324,9 @@ static void write_cell(struct table *table, size_t column, const char *text)
         write_shown(table, column, text);
     }
     if (column + 1 == table->column_count) {
-        fputs(table->bold ? "\033[0m\n" : "\n", table->out);
+        buffer_append_bytes(&table->line, bytes_of_string(table->bold ? "\033[0m\n" : "\n"));
+        fwrite(table->line.data, 1, table->line.len, table->out);
+        buffer_clear(&table->line);
         table->blanks = 0;
     }
 }
@@ -328,6 +360,7 @@ void table_flush(struct table *table)
 void table_free(struct table *table)
 {
     buffer_free(&table->cells);
+    buffer_free(&table->line);
 }
 
 void table_end(struct table *table)

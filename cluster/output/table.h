@@ -37,6 +37,7 @@ struct table {
     bool is_shown[TABLE_COLUMNS];
     struct buffer cells; /* the buffered cells, each NUL-terminated */
     size_t cell_count;
+    struct buffer line;   /* the row that is being written */
     bool heading_written; /* true once the heading has been written */
     bool bold;            /* true while the heading is being written to a terminal */
     size_t blanks;        /* pending spaces, deferred so that no line has trailing spaces */

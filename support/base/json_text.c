@@ -115,13 +115,16 @@ size_t json_write_text(char *out, size_t size, struct bytes *text)
 
 void json_append_uint(struct buffer *out, uint64_t value)
 {
-    char digits[20]; /* 2^64 has 20 decimal digits */
-    size_t first = sizeof digits;
-    do {
-        digits[--first] = (char)('0' + value % 10);
-        value /= 10;
-    } while (value != 0);
-    buffer_append(out, digits + first, sizeof digits - first);
+    size_t len = 1;
+    for (uint64_t rest = value; rest >= 10; rest /= 10) {
+        len++;
+    }
+    uint8_t *at = buffer_reserve(out, len) + len;
+    out->len += len;
+    for (; value >= 10; value /= 10) {
+        *--at = (uint8_t)('0' + value % 10);
+    }
+    at[-1] = (uint8_t)('0' + value);
 }
 
 void json_append_int(struct buffer *out, int64_t value)
