@@ -1,6 +1,6 @@
 /*
  * history.c - searches the history. A search for one stock level scans that level's rows. All other
- * searches read the changes in log order (change_search.c).
+ * searches read the changes in log order (change_search.c), or by stock level (level_search.c).
  *
  * One call examines a bounded number of rows, whether or not they match, and returns the cursor of
  * the last row examined. The cursor for one stock level is a type letter followed by the row's key.
@@ -8,6 +8,8 @@
  * A search fails on a storage error or an invalid cursor.
  */
 #include "history.h"
+
+#include <assert.h>
 
 #include "base/codec.h"
 #include "ledger/lot_queries.h"
@@ -161,6 +163,10 @@ bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filt
     effective.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;
     effective.warehouse = has_sku ? ledger_warehouse(filter->warehouse) : filter->warehouse;
     buffer_clear(next_cursor);
+    if (filter->by_level) {
+        assert(!has_sku && filter->order_id.len == 0 && !filter->newest_first);
+        return ledger_search_levels(&search, cursor);
+    }
     if (has_sku && !ledger_id_check("sku", filter->sku, &why)) {
         return true; /* an invalid SKU has no history */
     }

@@ -38,7 +38,14 @@ bool ledger_narrow_by_changes(struct ledger *ledger, struct time_bounds *bounds,
 bool ledger_history_matches(const struct ledger_history_filter *filter,
                             const struct history_record *row);
 
-/* The state of a search, shared by history.c and change_search.c. */
+/* Returns false if the stock level's record shows that it has no rows in the filter's range. */
+static inline bool ledger_history_may_match(const struct ledger_history_filter *filter,
+                                            const struct stock_record *stock)
+{
+    return stock->updated_ms >= filter->since_ms && stock->created_ms < filter->until_ms;
+}
+
+/* The state of a search, shared by history.c, change_search.c and level_search.c. */
 struct history_search {
     struct ledger *ledger;
     const struct ledger_history_filter *filter;
@@ -57,8 +64,10 @@ struct history_search {
 bool ledger_search_examine_row(struct history_search *search, struct stock_key level,
                                const struct history_record *row);
 /* ledger_search_stock searches one stock level. ledger_search_changes searches all stock levels, or
- * one order, in log order. Both return false on error. */
+ * one order, in log order. ledger_search_levels searches all stock levels in key order, and leaves
+ * next_cursor empty unless it reached its work limit. They return false on error. */
 bool ledger_search_stock(struct history_search *search, struct bytes cursor);
 bool ledger_search_changes(struct history_search *search, struct bytes cursor);
+bool ledger_search_levels(struct history_search *search, struct bytes cursor);
 
 #endif

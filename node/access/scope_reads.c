@@ -289,6 +289,12 @@ static enum scope_answer authorize_history_rows(const struct scope_check *scope_
                : authorize_overlap(scope_check, "", warehouse_of(scope_check));
 }
 
+static enum scope_answer authorize_change_rows(const struct scope_check *scope_check)
+{
+    return text_of(scope_check, "sku")[0] != '\0' ? authorize_stock(scope_check)
+                                                  : authorize_stock_rows(scope_check);
+}
+
 static enum scope_answer authorize_past_stock(const struct scope_check *scope_check)
 {
     const Holdfast__V1__ListPastStockRequest *request = scope_check->request;

@@ -286,6 +286,15 @@ bool query_check_list_history(const void *decoded, struct error *error)
     if (request->sku[0] != '\0' && request->all_skus) {
         return error_set(error, "sku and all_skus cannot both be set");
     }
+    if (request->by_stock_level &&
+        (!request->all_skus || request->order_id[0] != '\0' || request->newest_first)) {
+        return error_set(error, "by_stock_level requires all_skus, and cannot be combined with "
+                                "order_id or newest_first");
+    }
+    if (!request->by_stock_level &&
+        (request->sku_prefix[0] != '\0' || request->after_log_index != 0)) {
+        return error_set(error, "sku_prefix and after_log_index require by_stock_level");
+    }
     /* Listing all SKUs must be explicit, so that a client cannot request it by omitting the SKU
      * accidentally. */
     bool may_lack_sku = request->all_skus || request->order_id[0] != '\0';

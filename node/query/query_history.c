@@ -126,6 +126,9 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
     const struct ledger_history_filter filter = {
         .sku = bytes_of_string(request->sku),
         .warehouse = searched_warehouse(run, request->sku, request->warehouse),
+        .by_level = request->by_stock_level,
+        .sku_prefix = query_levels(run, request->sku_prefix, request->warehouse).sku_prefix,
+        .after_index = request->after_log_index,
         .order_id = bytes_of_string(request->order_id),
         .actor = bytes_of_string(request->actor),
         .since_ms = query_time_ms(request->since),
@@ -138,8 +141,9 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
         buffer_free(&resume_cursor);
         return false;
     }
-    response.incomplete_until = proto_time_to(
-        &incomplete, ledger_incomplete_until_ms(run->ledger, filter.sku.len > 0, since_ms));
+    bool is_by_stock = filter.sku.len > 0 || filter.by_level;
+    response.incomplete_until =
+        proto_time_to(&incomplete, ledger_incomplete_until_ms(run->ledger, is_by_stock, since_ms));
     PAGE_ANSWER(&changes.page, &resume_cursor, &response);
     return true;
 }

@@ -108,17 +108,28 @@ static bool visit_warehouse(void *context, uint32_t number,
     return true;
 }
 
+struct transfer_page {
+    struct page page;
+    bool with_lines;
+};
+
+/* A line that is sent costs about as much as examining this many records. */
+enum { RECORDS_PER_SENT_LINE = 4 };
+
 static bool visit_transfer(void *context, struct bytes id, const struct transfer_record *transfer,
                            struct bytes cursor)
 {
-    struct page *page = context;
+    struct transfer_page *list = context;
+    struct page *page = &list->page;
     const struct caller *caller = page->run->scoped_caller;
     if ((caller == NULL || scope_shows_transfer(caller, transfer)) &&
-        !page_pack_row(page, &reply_transfer(page->run->arena, id, transfer, false)->base,
+        !page_pack_row(page,
+                       &reply_transfer(page->run->arena, id, transfer, list->with_lines)->base,
                        cursor)) {
         return false;
     }
-    page->records += transfer->line_count; /* every line had to be read */
+    /* Every line had to be read. */
+    page->records += transfer->line_count * (list->with_lines ? RECORDS_PER_SENT_LINE : 1);
     for (uint32_t i = 0; i < transfer->line_count; i++) {
         page->records += lot_list_page_cost(transfer->lines[i].lots);
     }
@@ -253,14 +264,14 @@ bool query_run_list_warehouses(struct query_run *run, const void *decoded)
 bool query_run_list_transfers(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListTransfersRequest *request = decoded;
-    struct page page = page_of(run, request->page_size);
+    struct transfer_page list = {page_of(run, request->page_size), request->with_lines};
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    if (!ledger_list_transfers(run->ledger, request->closed, cursor, visit_transfer, &page,
+    if (!ledger_list_transfers(run->ledger, request->closed, cursor, visit_transfer, &list,
                                run->error)) {
         return false;
     }
     Holdfast__V1__ListTransfersResponse response = HOLDFAST__V1__LIST_TRANSFERS_RESPONSE__INIT;
-    PAGE_ANSWER(&page, NULL, &response);
+    PAGE_ANSWER(&list.page, NULL, &response);
     return true;
 }
 

@@ -67,6 +67,7 @@ def requests_of(shop):
         "ListHistory": {"sku": skus[0]},
         "ListHistory newest": {"sku": skus[0], "newest_first": True},
         "ListHistory of all SKUs": {"all_skus": True},
+        "ListHistory by stock level": {"all_skus": True, "by_stock_level": True},
         "ListHistory without a match": {"all_skus": True, "actor": "unknown"},
         "ListHistory of an order": {"order_id": shop.paid[0]},
         "SumHistory": {},

@@ -170,6 +170,53 @@ static bool compare_orders(const struct model *model, struct ledger *ledger, str
     return same;
 }
 
+static int by_level(const void *a, const void *b)
+{
+    const struct named_row *left = a;
+    const struct named_row *right = b;
+    const int64_t differences[] = {bytes_compare(left->stock->sku, right->stock->sku),
+                                   (int64_t)left->stock->warehouse - right->stock->warehouse,
+                                   (int64_t)(left->row->index - right->row->index),
+                                   (int64_t)left->row->sub - right->row->sub};
+    for (size_t i = 0; i < sizeof differences / sizeof *differences; i++) {
+        if (differences[i] != 0) {
+            return differences[i] < 0 ? -1 : 1;
+        }
+    }
+    return 0;
+}
+
+/* Unlike the change feed, this order also has all rows of ledger version 1. */
+static bool compare_by_level(const struct model *model, struct ledger *ledger, struct error *error)
+{
+    struct buffer all = {0};
+    for (uint32_t i = 0; i < model->stocks.count; i++) {
+        const struct stock *stock = &model->stocks.items[i];
+        for (uint32_t k = 0; k < stock->changes.count; k++) {
+            const struct named_row named = {.stock = stock, .row = &stock->changes.items[k].row};
+            if (named.row->op != 0 && !stock->changes.items[k].is_gone) {
+                buffer_append(&all, &named, sizeof named);
+            }
+        }
+    }
+    struct named_row *rows = (void *)all.data;
+    size_t count = all.len / sizeof *rows;
+    struct ledger_history_filter filters[3] = {{.by_level = true}};
+    if (count > 0) {
+        qsort(rows, count, sizeof *rows, by_level);
+        const struct history_record *middle = rows[count / 2].row;
+        filters[1] = (struct ledger_history_filter){.by_level = true, .until_ms = middle->time_ms};
+        filters[2] = (struct ledger_history_filter){
+            .by_level = true, .since_ms = middle->time_ms, .actor = middle->actor};
+    }
+    bool same = true;
+    for (size_t i = 0; same && i < (count > 0 ? 3 : 1); i++) {
+        same = compare_search(model, ledger, &filters[i], rows, count, error);
+    }
+    buffer_free(&all);
+    return same || error_wrap(error, "changes by stock level");
+}
+
 /* ---- one stock ---- */
 
 struct sums_walk {
@@ -334,5 +381,5 @@ bool model_compare_past(const struct model *model, struct ledger *ledger, struct
             return false;
         }
     }
-    return compare_orders(model, ledger, error);
+    return compare_orders(model, ledger, error) && compare_by_level(model, ledger, error);
 }

@@ -711,12 +711,13 @@ typedef struct hf_v1_transfer_on_its_way {
     const char *actor;
     const char *reason;
     size_t lines_count;
-    const hf_v1_line *const *lines; /* in transit, by SKU, then warehouse; omitted in lists */
+    /* in transit, by SKU, then warehouse; in lists only with with_lines */
+    const hf_v1_line *const *lines;
     uint32_t line_count;
     int64_t closed_at_ms; /* absent while units are in transit */
     const hf_v1_transfer_progress *total;
     size_t progress_count;
-    /* every line that was shipped; omitted in lists */
+    /* every line that was shipped; in lists only with with_lines */
     const hf_v1_transfer_progress *const *progress;
     /* the condition of the units in transit; absent if they are sellable */
     hf_v1_condition condition;
@@ -1406,6 +1407,7 @@ typedef struct hf_v1_list_transfers_request {
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
     bool closed; /* list the closed transfers instead; requires ledger version 4 */
+    bool with_lines; /* include each transfer's `lines` and `progress`; pages may then be shorter */
 } hf_v1_list_transfers_request;
 
 /* Lists transfers in transit, or closed ones, by id and without their lines. */
@@ -1515,7 +1517,13 @@ typedef struct hf_v1_list_history_request {
     /* only this order's changes, until it is purged; excludes alerts and RESERVE_FAILED */
     const char *order_id;
     bool newest_first;
-    bool all_skus; /* all SKUs, in log order */
+    bool all_skus; /* all SKUs, in log order unless by_stock_level is set */
+    /* With all_skus: sorts by SKU, then by warehouse, then oldest first. This reads much of the
+     * history several times faster than log order does. It cannot be combined with order_id or
+     * newest_first. */
+    bool by_stock_level;
+    const char *sku_prefix; /* with by_stock_level: only SKUs with this prefix */
+    uint64_t after_log_index; /* with by_stock_level: only changes with a higher log_index */
 } hf_v1_list_history_request;
 
 /* Lists stock changes by SKU, order, time or actor. */

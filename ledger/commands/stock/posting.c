@@ -120,7 +120,7 @@ static inline void write_row(struct ledger *ledger, struct stock_key level,
 }
 
 /* Writes the row, and saves the stock level even if its quantities are unchanged. Saving marks the
- * level as updated. history_sums.c reads only the rows of updated levels, and would otherwise miss
+ * level as updated. history_walk.c reads only the rows of updated levels, and would otherwise miss
  * this row. */
 static inline void save_with_row(struct ledger *ledger, struct stock_slot *slot,
                                  const struct history_record *row)

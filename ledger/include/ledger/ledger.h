@@ -447,6 +447,10 @@ struct ledger_history_filter {
     int64_t since_ms; /* inclusive */
     int64_t until_ms; /* exclusive; 0 for no limit */
     bool newest_first;
+    /* Searches all SKUs in key order. It excludes sku, order_id and newest_first. */
+    bool by_level;
+    struct bytes sku_prefix; /* only with by_level */
+    uint64_t after_index;    /* only with by_level: the rows of later log entries */
 };
 
 typedef bool (*ledger_found_visit)(void *context, struct bytes sku, uint32_t warehouse,

@@ -125,6 +125,101 @@ static void changes_by_time_order_and_actor(void **state)
     fixture_close(&fixture);
 }
 
+static void changes_by_stock_level(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    open_with_a_day(&fixture);
+    uint64_t day_index = fixture.ledger->clock.last_index;
+    fixture_run(&fixture, "set AB 1 actor=anna => OK 1/0 v1\n"
+                          "set A@2 1 actor=ann => OK 1/0 v1\n"
+                          "adjust B@2 +1 => OK...\n");
+    struct ledger_history_filter filter = {.by_level = true};
+    assert_found(&fixture, filter,
+                 "A@1:set A@1:reserve A@1:reserve A@1:release A@1:expire A@1:expire A@2:set "
+                 "AB@1:set B@2:set B@2:reserve B@2:deduct B@2:return B@2:adjust ");
+    filter.actor = TEXT("ann");
+    assert_found(&fixture, filter, "A@1:set A@2:set B@2:return ");
+    filter.sku_prefix = TEXT("A");
+    assert_found(&fixture, filter, "A@1:set A@2:set ");
+    filter.warehouse = 2;
+    assert_found(&fixture, filter, "A@2:set ");
+    filter = (struct ledger_history_filter){.by_level = true, .after_index = day_index};
+    assert_found(&fixture, filter, "A@2:set AB@1:set B@2:adjust ");
+    filter.after_index = UINT64_MAX;
+    assert_found(&fixture, filter, "");
+    filter = (struct ledger_history_filter){.by_level = true,
+                                            .since_ms = FIXTURE_START_MS + HOUR_MS,
+                                            .until_ms = FIXTURE_START_MS + 2 * HOUR_MS - 1};
+    assert_found(&fixture, filter, "A@1:reserve A@1:reserve A@1:release B@2:reserve B@2:deduct ");
+    fixture_close(&fixture);
+}
+
+/* A page ends within a long history, and among stock levels that have nothing to show. */
+static void a_search_by_stock_level_is_bounded(void **state)
+{
+    enum { MANY = 2 * LIMIT_PAGE_RECORDS + 100 };
+    struct fixture fixture;
+    struct ledger_result result;
+    struct found found = {.page = 0};
+    char step[100];
+    (void)state;
+    fixture_open(&fixture);
+    for (int i = 1; i <= MANY; i++) {
+        snprintf(step, sizeof step, "set B@%d 1", i);
+        fixture_take(&fixture, step, &result);
+    }
+    uint64_t loaded_index = fixture.ledger->clock.last_index;
+    for (int i = 1; i <= MANY; i++) {
+        snprintf(step, sizeof step, "set A %d%s", i, i % 1000 == 0 ? " actor=ann" : "");
+        fixture_take(&fixture, step, &result);
+    }
+    fixture_run(&fixture, "set C 1 actor=ann => OK 1/0 v1\n");
+    struct ledger_history_filter filter = {.by_level = true, .sku_prefix = TEXT("A")};
+    assert_int_equal(find(&fixture, &filter, &found), 3);
+    assert_int_equal(found.count, MANY);
+    filter.actor = TEXT("ann");
+    assert_int_equal(find(&fixture, &filter, &found), 3);
+    assert_int_equal(found.count, MANY / 1000);
+    filter.sku_prefix = TEXT("");
+    filter.after_index = loaded_index;
+    assert_int_equal(find(&fixture, &filter, &found), 5);
+    assert_int_equal(found.count, MANY / 1000 + 1);
+
+    /* Stock levels share their scans. */
+    uint64_t calls = memory_store_calls(fixture.store);
+    find(&fixture, &(struct ledger_history_filter){.by_level = true}, &found);
+    assert_int_equal(found.count, 2 * MANY + 1);
+    assert_in_range(memory_store_calls(fixture.store) - calls, 1, MANY / 16);
+    fixture_close(&fixture);
+}
+
+static void a_cursor_does_not_escape_the_filter(void **state)
+{
+    struct fixture fixture;
+    struct found found = {.page = 1};
+    struct buffer stopped = {0};
+    struct error error;
+    (void)state;
+    open_with_a_day(&fixture);
+    const struct ledger_history_filter filters[] = {{.by_level = true},
+                                                    {.by_level = true, .sku_prefix = TEXT("B")},
+                                                    {.by_level = true, .warehouse = 2},
+                                                    {.since_ms = 0}};
+    assert_true(ledger_find_changes(fixture.ledger, &filters[0], TEXT(""), add_found, &found,
+                                    &stopped, &error));
+    for (size_t i = 0; i < sizeof filters / sizeof *filters; i++) {
+        struct bytes cursor = bytes_of(found.cursor.data, found.cursor.len - (i == 0));
+        error.kind = ERROR_OTHER;
+        assert_false(ledger_find_changes(fixture.ledger, &filters[i], cursor, add_found, &found,
+                                         &stopped, &error));
+        assert_int_equal(error.kind, ERROR_ARGUMENT);
+    }
+    buffer_free(&found.cursor);
+    buffer_free(&stopped);
+    fixture_close(&fixture);
+}
+
 /* People number their counts, their transfers and their orders; all of this is at the same time. */
 static void an_order_has_its_own_changes(void **state)
 {
@@ -362,6 +457,7 @@ static bool ask(struct ledger *ledger, int question, struct buffer *stopped, str
         {.since_ms = since_ms},
         {.until_ms = since_ms, .newest_first = true},
         {.order_id = TEXT("o")},
+        {.by_level = true, .since_ms = since_ms},
         {.sku = TEXT("A"), .since_ms = since_ms},
         {.sku = TEXT("A"), .until_ms = since_ms, .newest_first = true},
     };
@@ -391,7 +487,7 @@ static void every_failure_of_the_store_is_told(void **state)
     struct buffer stopped = {0};
     (void)state;
     open_with_a_day(&fixture);
-    for (int question = 0; question < 8; question++) {
+    for (int question = 0; question < 9; question++) {
         uint64_t calls = 0;
         bool answered = false;
         while (!answered) {
@@ -542,7 +638,7 @@ static void huge_sums_stay_at_their_end(void **state)
     /* So many rows are no work without a break, and a break may end it. */
     assert_false(ledger_sum_changes(fixture.ledger, &(struct ledger_history_filter){.since_ms = 0},
                                     TEXT(""), &breaks, NULL, NULL, &stopped, &error));
-    assert_string_equal(error.text, "the history summary was cancelled");
+    assert_string_equal(error.text, "the read was cancelled");
     buffer_free(&stopped);
     fixture_close(&fixture);
 }
@@ -673,6 +769,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(changes_by_time_order_and_actor),
+        cmocka_unit_test(changes_by_stock_level),
+        cmocka_unit_test(a_search_by_stock_level_is_bounded),
+        cmocka_unit_test(a_cursor_does_not_escape_the_filter),
         cmocka_unit_test(an_order_has_its_own_changes),
         cmocka_unit_test(an_order_with_many_changes),
         cmocka_unit_test(a_search_looks_at_so_many_rows_at_a_time),

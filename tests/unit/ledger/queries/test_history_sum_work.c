@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "queries/history.h"
+#include "queries/history_walk.h"
 
 #define HOUR_MS INT64_C(3600000)
 
@@ -67,7 +68,11 @@ static void sums_seek_only_past_long_runs_of_rows(void **state)
 
 /* Two runs of changed levels, with unchanged ones between them. The store repeats each history row,
  * so that a run nearly reaches the work limit. */
-enum { RUN_LEVELS = 32, GAP_END = 100, REPEATS = LIMIT_SUMMED_ROWS / RUN_LEVELS - 2 };
+enum {
+    RUN_LEVELS = HISTORY_WALK_BATCH,
+    GAP_END = 4 * RUN_LEVELS + 8,
+    REPEATS = LIMIT_SUMMED_ROWS / RUN_LEVELS - 2
+};
 
 static const struct store_ops *real_ops;
 

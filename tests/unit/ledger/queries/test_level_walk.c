@@ -144,13 +144,13 @@ static bool read_report(struct ledger *ledger, uint32_t store)
     return ok;
 }
 
-enum { STOCK, PAST, SUMS, REPORT, TO_COUNT, OLDEST, NEWEST, LOTS, DATED_LOTS, READS };
+enum { STOCK, PAST, SUMS, REPORT, TO_COUNT, OLDEST, NEWEST, BY_LEVEL, LOTS, DATED_LOTS, READS };
 
 static bool read_page(struct ledger *ledger, int read, uint32_t store, struct buffer *next)
 {
     const struct ledger_level_filter levels = {.warehouse = store};
-    const struct ledger_history_filter history = {.warehouse = store,
-                                                  .newest_first = read == NEWEST};
+    const struct ledger_history_filter history = {
+        .warehouse = store, .newest_first = read == NEWEST, .by_level = read == BY_LEVEL};
     const struct lot_filter lots = {.warehouse = store, .needs_lots = read == DATED_LOTS};
     uint32_t budget = LIMIT_PAGE_RECORDS;
     switch (read) {
@@ -168,6 +168,7 @@ static bool read_page(struct ledger *ledger, int read, uint32_t store, struct bu
                                        NULL, next, &error);
     case OLDEST:
     case NEWEST:
+    case BY_LEVEL:
         return ledger_find_changes(ledger, &history, NONE, on_row, NULL, next, &error);
     default:
         return ledger_list_lot_stock(ledger, &lots, NONE, on_lots, NULL, next, &error);

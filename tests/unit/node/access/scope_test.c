@@ -283,6 +283,8 @@ static void reads_are_judged_by_what_they_show(void **state)
         READ(list_history, "{\"all_skus\":true}", true, true),
         READ(list_history, "{\"all_skus\":true,\"warehouse\":2}", true, false),
         READ(list_history, "{\"sku\":\"B1\"}", false, true),
+        READ(list_history, "{\"all_skus\":true,\"by_stock_level\":true,\"sku_prefix\":\"B\"}",
+             false, true),
         READ(sum_history, "{}", true, true),
         READ(list_past_stock, "{\"keys\":[{\"sku\":\"A1\"}]}", true, true),
         READ(get_report, "{}", false, false),
