@@ -81,12 +81,7 @@ struct found {
 
 static int compare_log_position(const void *a, const void *b)
 {
-    const hf_v1_history_row *left = ((const struct found *)a)->row;
-    const hf_v1_history_row *right = ((const struct found *)b)->row;
-    if (left->log_index != right->log_index) {
-        return left->log_index < right->log_index ? -1 : 1;
-    }
-    return (left->sub > right->sub) - (left->sub < right->sub);
+    return history_row_compare(((const struct found *)a)->row, ((const struct found *)b)->row);
 }
 
 /* Prints the rows in log order. A row that several queries returned is printed only once. */

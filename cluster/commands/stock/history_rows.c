@@ -20,11 +20,10 @@ void history_rows_add(struct history_rows *rows, const hf_v1_history_row *row)
     PRINT_JSON(render_history_row, row);
 }
 
-void history_rows_add_page(struct history_rows *rows, const hf_history *page, bool backwards)
+void history_rows_add_page(struct history_rows *rows, const hf_history *page)
 {
     for (size_t i = 0; i < page->count; i++) {
-        size_t at = backwards ? page->count - 1 - i : i;
-        history_rows_add(rows, hf_history_message_at(page, at));
+        history_rows_add(rows, hf_history_message_at(page, i));
     }
     rows->incomplete_until_ms = page->incomplete_until_ms;
 }
@@ -54,4 +53,12 @@ void history_rows_end(struct history_rows *rows)
             "version 2. To see changes made before version 2, list the history of one SKU",
             readable_time(rows->incomplete_until_ms, time));
     }
+}
+
+int history_row_compare(const hf_v1_history_row *left, const hf_v1_history_row *right)
+{
+    if (left->log_index != right->log_index) {
+        return left->log_index < right->log_index ? -1 : 1;
+    }
+    return (left->sub > right->sub) - (left->sub < right->sub);
 }

@@ -18,11 +18,13 @@ struct history_rows {
 
 void history_rows_begin(struct history_rows *rows, struct cli *cli, bool multiple_levels);
 void history_rows_add(struct history_rows *rows, const hf_v1_history_row *row);
-/* Adds the rows of a page, in reverse order if `backwards` is true. */
-void history_rows_add_page(struct history_rows *rows, const hf_history *page, bool backwards);
+void history_rows_add_page(struct history_rows *rows, const hf_history *page);
 /* Prints the buffered table rows. */
 void history_rows_flush(struct history_rows *rows);
 /* Frees the table, and prints a note if the history is incomplete. */
 void history_rows_end(struct history_rows *rows);
+
+/* Compares the positions of two rows in the log, like strcmp. */
+int history_row_compare(const hf_v1_history_row *left, const hf_v1_history_row *right);
 
 #endif
