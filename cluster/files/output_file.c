@@ -7,6 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "gzip_stream.h"
+
 static bool fail(const char *path, struct error *error)
 {
     return error_set(error, "%.300s: %s", path, strerror(errno));
@@ -47,7 +49,32 @@ bool output_file_open(struct output_file *output, const char *path, struct error
     return true;
 }
 
-static bool flush_and_sync(const struct output_file *output, struct error *error)
+bool output_file_compress(struct output_file *output, struct error *error)
+{
+    FILE *compressing = gzip_stream_open(fileno(output->file));
+    if (compressing == NULL) {
+        fail(output->path, error);
+        output_file_abandon(output);
+        return false;
+    }
+    output->underlying = output->file;
+    output->file = compressing;
+    return true;
+}
+
+/* Closes the compressing stream, if any, which writes the end of its data. */
+static bool end_compression(struct output_file *output)
+{
+    FILE *compressing = output->file;
+    if (output->underlying == NULL) {
+        return true;
+    }
+    output->file = output->underlying;
+    output->underlying = NULL;
+    return fclose(compressing) == 0;
+}
+
+static bool flush_and_sync(struct output_file *output, struct error *error)
 {
     if (fflush(output->file) != 0) {
         return fail(output->path, error);
@@ -56,7 +83,9 @@ static bool flush_and_sync(const struct output_file *output, struct error *error
         /* A stream records that an earlier write failed, but not its errno. */
         return error_set(error, "%.300s: a write failed; check the free disk space", output->path);
     }
-    return output->part == NULL || fsync(fileno(output->file)) == 0 || fail(output->path, error);
+    return (end_compression(output) &&
+            (output->part == NULL || fsync(fileno(output->file)) == 0)) ||
+           fail(output->path, error);
 }
 
 bool output_file_finish(struct output_file *output, struct error *error)
@@ -80,6 +109,9 @@ bool output_file_finish(struct output_file *output, struct error *error)
 void output_file_abandon(struct output_file *output)
 {
     fclose(output->file);
+    if (output->underlying != NULL) {
+        fclose(output->underlying);
+    }
     if (output->part != NULL) {
         unlink(output->part);
     }

@@ -14,7 +14,8 @@
 #include "base/error.h"
 
 struct output_file {
-    FILE *file;
+    FILE *file;       /* the stream to write to */
+    FILE *underlying; /* the file itself if `file` compresses, and otherwise NULL */
     char *path;
     char *part; /* the temporary path; NULL if the destination is written directly */
 };
@@ -22,6 +23,9 @@ struct output_file {
 /* Opens the file. On failure, returns false with an error that names the file, and leaves nothing
  * to close. */
 bool output_file_open(struct output_file *output, const char *path, struct error *error);
+/* Compresses everything that is written with gzip. Call it before the first write. On failure,
+ * abandons the file and returns false. */
+bool output_file_compress(struct output_file *output, struct error *error);
 /* Syncs, closes and renames the file. On failure, removes the temporary file and returns false. */
 bool output_file_finish(struct output_file *output, struct error *error);
 /* Closes the file and removes the temporary file. */

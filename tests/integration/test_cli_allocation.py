@@ -133,7 +133,7 @@ class Allocation(CommandCase):
         self.assertIn("1 for channel app", run("watch --from-oldest --op quota --exit-after 1"))
         rows = list(csv.reader(io.StringIO(self.ledger.output("export history"))))
         self.assertEqual(
-            [[row[4], *row[-2:]] for row in rows],
+            [[row[4], *row[-3:-1]] for row in rows],
             [
                 ["op", "metadata", "channel"],
                 ["SET", "", ""],

@@ -213,9 +213,9 @@ class Files(MistakeCase):
         self.assertIn("abc_class", report.read_text())
 
     def test_an_export_is_no_workbook(self):
-        self.warned(f"export stock {self.directory}/x.xlsx", "written as CSV")
+        self.refused(f"export stock {self.directory}/x.xlsx", "cannot write the .xlsx format")
         self.quiet(f"export stock {self.directory}/x.csv")
-        self.assertIn("\nA,1,100,", (self.directory / "x.xlsx").read_text())
+        self.assertIn("\nA,1,100,", (self.directory / "x.csv").read_text())
 
 
 class Options(MistakeCase):

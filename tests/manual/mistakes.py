@@ -4,7 +4,7 @@ import re
 
 WARNING = re.compile(
     r"^.*(?:has no effect(?: without lines|, because)|or outside your scope"
-    r"|is not registered(?:, but|; check)|means minutes|not as a workbook).*$",
+    r"|is not registered(?:, but|; check)|means minutes).*$",
     re.MULTILINE,
 )
 

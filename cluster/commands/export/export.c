@@ -10,11 +10,12 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
+#include <unistd.h>
 
-#include "base/limits.h"
+#include "base/phrases.h"
 #include "cli/subcommand.h"
 #include "export.h"
+#include "export_name.h"
 #include "output/readable.h"
 
 /* Without a byte order mark, Excel reads UTF-8 files in the local code page. */
@@ -30,49 +31,14 @@ void export_show_progress(const struct export *export)
     }
 }
 
-bool export_can_write(const struct export *export)
+void export_note_older_node(struct cli *cli, const char *message)
 {
-    return !ferror(export->sheet.out);
+    if (strstr(message, PHRASE_OLDER_NODE) != NULL) {
+        cli_note(cli, "upgrade all nodes first, or export with the command line of their release");
+    }
 }
-
-/* ---- pages of stock levels ---- */
 
 hf_stock_filter export_filter = HF_STOCK_FILTER;
-
-static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
-{
-    hf_client *client = export->cli->client;
-    const hf_call_options *options = &export->cli->reading.options;
-    if (export_filter.sku_prefix != NULL || export_filter.warehouse != 0) {
-        export_filter.retired_too = export->with_retired;
-        return hf_find_stock(client, &export_filter, LIMIT_PAGE_ROWS, page_token, options, page);
-    }
-    if (export->with_retired) {
-        return hf_list_all_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
-    }
-    return hf_list_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
-}
-
-void export_read_stocks(struct export *export,
-                        bool (*take)(struct export *export, const hf_stock_list *page))
-{
-    struct cli *cli = export->cli;
-    struct pages pages = pages_of(cli, export->sheet.out);
-    hf_stock_list *page;
-    while (pages_next(&pages)) {
-        bool is_first = *pages.token == '\0';
-        export_show_progress(export);
-        hf_verdict verdict = CLI_CALL(cli, list_stocks(export, pages.token, &page));
-        if (pages_accept(&pages, verdict, page)) {
-            if (is_first) {
-                export->first_index = page->log_index;
-            }
-            if (!take(export, page)) {
-                pages.more = false;
-            }
-        }
-    }
-}
 
 /* ---- lots ---- */
 
@@ -114,24 +80,24 @@ bool export_names_file(const struct cli *cli)
     return cli->arguments.operand_count > 0 && strcmp(cli->arguments.operands[0], "-") != 0;
 }
 
-/* Opens the output file, if one was given. Standard output needs no setup, and cli_end finishes
- * it. */
+/* Opens the output file, if one was given. cli_end finishes standard output. */
 static bool open_output(struct export *export)
 {
     struct error error;
+    static char buffer[1 << 16]; /* stdio's own would cost a system call for every 20 rows */
     if (!export_names_file(export->cli)) {
+        if (!isatty(STDOUT_FILENO)) {
+            setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
+        }
         return true;
     }
-    if (!output_file_open(&export->file, export->cli->arguments.operands[0], &error)) {
+    const char *path = export->cli->arguments.operands[0];
+    if (!export_name_check(path, export->as_json, &error) ||
+        !output_file_open(&export->file, path, &error) ||
+        (export_name_is_gzip(path) && !output_file_compress(&export->file, &error))) {
         return cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
-    const char *extension = strrchr(export->cli->arguments.operands[0], '.');
-    if (extension != NULL &&
-        (strcasecmp(extension, ".xlsx") == 0 || strcasecmp(extension, ".xls") == 0)) {
-        cli_note(export->cli,
-                 "warning: the file is written as %s, not as a workbook; end its name with %s",
-                 export->as_json ? "JSON lines" : "CSV", export->as_json ? ".jsonl" : ".csv");
-    }
+    setvbuf(export->file.file, buffer, _IOFBF, sizeof buffer);
     if (!export->as_json) {
         fputs(BYTE_ORDER_MARK, export->file.file);
     }

@@ -18,9 +18,7 @@ struct export
     struct output_file file; /* file.file is NULL when writing to standard output */
     struct sheet sheet;
     int64_t rows;
-    bool is_unneeded;     /* true if there is nothing to write; an existing file is kept */
-    bool with_retired;    /* true if export_read_stocks includes retired stock levels */
-    uint64_t first_index; /* the log index at which the first page was read */
+    bool is_unneeded; /* true if there is nothing to write; an existing file is kept */
     /* Called after a successful export, once the file is on disk. May be NULL. */
     void (*finished)(struct export *export);
     void *user; /* the subcommand's state */
@@ -31,7 +29,7 @@ extern bool export_as_json;
 #define EXPORT_JSON_OPTION                                                                         \
     FLAG_OPTION("json", &export_as_json, "Write JSON lines instead of CSV (same as -o json)")
 
-/* The options that filter the stock levels of export_read_stocks. */
+/* The options that filter the stock levels of an export. */
 extern hf_stock_filter export_filter;
 #define EXPORT_FILTER_OPTIONS                                                                      \
     ID_OPTION("sku-prefix", &export_filter.sku_prefix, "TEXT",                                     \
@@ -46,10 +44,6 @@ bool export_names_file(const struct cli *cli);
 void export_run(struct cli *cli, void *user, const char *const *columns,
                 void (*write)(struct export *export));
 
-/* Calls `take` for each page of stock levels. Stops early if `take` returns false. */
-void export_read_stocks(struct export *export,
-                        bool (*take)(struct export *export, const hf_stock_list *page));
-
 /* Determines whether the export needs columns for lots. Sets *has_lots to true if the ledger has a
  * lot whose SKU matches the prefix in export_filter. Returns false after reporting a failed
  * call. */
@@ -59,7 +53,7 @@ bool export_detect_lots(struct cli *cli, bool *has_lots);
 bool export_refuse_new_lots(struct cli *cli);
 
 void export_show_progress(const struct export *export);
-/* Returns false after a write error, such as a closed pipe or a full disk. */
-bool export_can_write(const struct export *export);
+/* Says what to do if a call's message shows that the node is too old for the export. */
+void export_note_older_node(struct cli *cli, const char *message);
 
 #endif

@@ -1,9 +1,7 @@
 /*
  * export_history.c - `holdfast export history`: exports the changes of every stock level.
  *
- * The list of stock levels is read page by page. Each stock level's history needs a call of its
- * own, so the histories for one page of that list are fetched in parallel. A long history is itself
- * read in several pages. The exit status is 3 if the cluster does not answer.
+ * The exit status is 3 if the cluster does not answer.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -11,68 +9,26 @@
 #include <sys/stat.h>
 
 #include "base/limits.h"
+#include "cli/moment.h"
 #include "cli/subcommand.h"
-#include "commands/admin/every_node.h"
 #include "export.h"
 #include "history_position.h"
 #include "output/readable.h"
 
-/* Several threads fetch histories, because parallel calls take about as long as a single one. The
- * threads fetch only the first FIRST_PAGE_ROWS rows of each history. The limit saves memory: the
- * rows take about 300 bytes each, and are held for all stock levels of a page at once. */
-#define FETCH_THREADS   16
-#define FIRST_PAGE_ROWS 100
-_Static_assert(FETCH_THREADS <= NODES_MAX, "all threads must be able to run at once");
+#define COMMON_COLUMNS                                                                             \
+    "sku", "warehouse", "log_index", "sub", "op", "on_hand_change", "on_hand_before",              \
+        "on_hand_after", "reserved_change", "reserved_before", "reserved_after", "order_id",       \
+        "request_id", "time", "actor", "reason", "remark", "trace_id", "backordered_change",       \
+        "backordered_before", "backordered_after", "low_stock_threshold", "safety_stock",          \
+        "requested", "available", "other_warehouse", "approved_by", "asked_by",                    \
+        "available_before", "available_after", "damaged_change", "damaged_after",                  \
+        "inspection_change", "inspection_after", "low_stock_threshold_before",                     \
+        "safety_stock_before", "backorder_limit_before", "backorder_limit", "occurred_at",         \
+        "import_id", "forced", "metadata", "channel"
 
-static const char *const history_columns[] = {"sku",
-                                              "warehouse",
-                                              "log_index",
-                                              "sub",
-                                              "op",
-                                              "on_hand_change",
-                                              "on_hand_before",
-                                              "on_hand_after",
-                                              "reserved_change",
-                                              "reserved_before",
-                                              "reserved_after",
-                                              "order_id",
-                                              "request_id",
-                                              "time",
-                                              "actor",
-                                              "reason",
-                                              "remark",
-                                              "trace_id",
-                                              "backordered_change",
-                                              "backordered_before",
-                                              "backordered_after",
-                                              "low_stock_threshold",
-                                              "safety_stock",
-                                              "requested",
-                                              "available",
-                                              "other_warehouse",
-                                              "approved_by",
-                                              "asked_by",
-                                              "available_before",
-                                              "available_after",
-                                              "damaged_change",
-                                              "damaged_after",
-                                              "inspection_change",
-                                              "inspection_after",
-                                              "low_stock_threshold_before",
-                                              "safety_stock_before",
-                                              "backorder_limit_before",
-                                              "backorder_limit",
-                                              "occurred_at",
-                                              "import_id",
-                                              "forced",
-                                              "metadata",
-                                              "channel",
-                                              "lots",
-                                              "blocked_change",
-                                              NULL};
-
-/* The last two columns are written only if the ledger has lots. */
-enum { ALL_COLUMNS = sizeof history_columns / sizeof *history_columns - 1, LOT_COLUMNS = 2 };
+static const char *const plain_columns[] = {COMMON_COLUMNS, "from_outside", NULL};
+static const char *const lot_columns[] = {COMMON_COLUMNS, "lots", "blocked_change", "from_outside",
+                                          NULL};
 
 struct history_export {
     bool has_lots;
@@ -80,60 +36,14 @@ struct history_export {
     bool done;
     const char *after;                /* the earlier export to continue from, or NULL */
     struct history_position position; /* the last change in `after`, or all zero */
-    /* 0 unless the ledger has purged changes that are newer than `position`. In that case, the time
-     * up to which the history is purged. */
+    struct period period;
+    int64_t since_ms;
+    int64_t until_ms;
+    uint64_t first_index; /* the log index at which the first page was read */
+    /* 0 unless the ledger has purged changes that the export asks for. In that case, the time up to
+     * which the history is purged. */
     int64_t purged_until_ms;
 };
-
-struct history_page {
-    const hf_stock *stock;
-    hf_history *page; /* NULL until the first page is read */
-    hf_verdict verdict;
-};
-
-static void read_history(struct export *export, struct history_page *history, uint32_t rows)
-{
-    /* A stale read is enough. Any node that has reached min_log_index has all the changes that the
-     * page of stock levels reflects. */
-    const hf_call_options options = {.consistency = HF_STALE,
-                                     .min_log_index = export->cli->reading.options.min_log_index};
-    const struct history_export *state = export->user;
-    hf_history_filter filter = HF_HISTORY_FILTER;
-    hf_history *previous_page = history->page;
-    filter.sku = history->stock->sku;
-    filter.warehouse = history->stock->warehouse;
-    filter.since_ms = state->position.time_ms;
-    history->verdict = hf_find_history(export->cli->client, &filter, rows,
-                                       previous_page != NULL ? previous_page->next_page_token : "",
-                                       &options, &history->page);
-    hf_free(previous_page);
-}
-
-/* One thread's share of a page of stock levels. */
-struct fetcher {
-    struct export *export;
-    struct history_page *histories;
-    size_t count;
-};
-
-static void fetch_first_pages(void *item)
-{
-    struct fetcher *fetcher = item;
-    for (size_t i = 0; i < fetcher->count; i++) {
-        read_history(fetcher->export, &fetcher->histories[i], FIRST_PAGE_ROWS);
-        if (fetcher->histories[i].verdict < 0) {
-            return; /* the export has failed, so do not wait for more calls */
-        }
-    }
-}
-
-/* Returns true if the row is newer than the --after file, and was written before this export
- * started. Later changes belong to the next export. */
-static bool is_wanted(const struct export *export, const hf_history_row *row)
-{
-    const struct history_export *state = export->user;
-    return row->log_index > state->position.log_index && row->log_index <= export->first_index;
-}
 
 /* Writes the lots as in "L1=-2; L2=-1 (assumed)". */
 static void write_lots(struct sheet *sheet, const hf_v1_history_row *row)
@@ -171,108 +81,94 @@ static void write_availability(struct sheet *sheet, const hf_v1_history_row *row
     sheet_int(sheet, row->backorder_limit);
 }
 
-static void write_history_page(struct export *export, const struct history_page *history)
+static void write_row(struct sheet *sheet, const hf_v1_history_row *row, bool has_lots)
 {
-    struct sheet *sheet = &export->sheet;
+    sheet_text(sheet, row->sku);
+    sheet_uint(sheet, row->warehouse);
+    sheet_uint(sheet, row->log_index);
+    sheet_uint(sheet, row->sub);
+    sheet_text(sheet, hf_history_op_name(row->op));
+    sheet_int(sheet, row->on_hand_change);
+    sheet_int(sheet, row->on_hand_before);
+    sheet_int(sheet, row->on_hand_after);
+    sheet_int(sheet, row->reserved_change);
+    sheet_int(sheet, row->reserved_before);
+    sheet_int(sheet, row->reserved_after);
+    sheet_text(sheet, row->order_id);
+    sheet_text(sheet, row->request_id);
+    sheet_time(sheet, row->time_ms);
+    sheet_text(sheet, row->actor);
+    sheet_text(sheet, row->reason);
+    sheet_text(sheet, row->remark);
+    sheet_text(sheet, row->trace_id);
+    sheet_int(sheet, row->backordered_change);
+    sheet_int(sheet, row->backordered_before);
+    sheet_int(sheet, row->backordered_after);
+    sheet_int(sheet, row->low_stock_threshold);
+    sheet_int(sheet, row->safety_stock);
+    sheet_int(sheet, row->requested);
+    sheet_int(sheet, row->available);
+    sheet_uint(sheet, row->other_warehouse);
+    sheet_text(sheet, row->approved_by);
+    sheet_text(sheet, row->asked_by);
+    write_availability(sheet, row);
+    sheet_time(sheet, row->occurred_at_ms);
+    sheet_text(sheet, row->import_id);
+    sheet_uint(sheet, row->forced);
+    sheet_text(sheet, row->metadata);
+    sheet_text(sheet, row->channel);
+    if (has_lots) {
+        write_lots(sheet, row);
+    }
+    if (row->has_from_outside) {
+        sheet_uint(sheet, row->from_outside);
+    } else {
+        sheet_none(sheet);
+    }
+}
+
+static void write_page(struct export *export, const hf_v1_list_history_response *page)
+{
     struct history_export *state = export->user;
-    if (history->page->incomplete_until_ms > state->position.time_ms) {
-        state->purged_until_ms = history->page->incomplete_until_ms;
+    if (page->incomplete_until_ms > state->position.time_ms) {
+        state->purged_until_ms = page->incomplete_until_ms;
     }
-    for (size_t i = 0; i < history->page->count; i++) {
-        const hf_history_row *row = &history->page->rows[i];
-        if (!is_wanted(export, row)) {
-            continue;
-        }
-        sheet_text(sheet, history->stock->sku);
-        sheet_uint(sheet, history->stock->warehouse);
-        sheet_uint(sheet, row->log_index);
-        sheet_uint(sheet, row->sub);
-        sheet_text(sheet, hf_history_op_name(row->op));
-        sheet_int(sheet, row->on_hand_change);
-        sheet_int(sheet, row->on_hand_before);
-        sheet_int(sheet, row->on_hand_after);
-        sheet_int(sheet, row->reserved_change);
-        sheet_int(sheet, row->reserved_before);
-        sheet_int(sheet, row->reserved_after);
-        sheet_text(sheet, row->order_id);
-        sheet_text(sheet, row->request_id);
-        sheet_time(sheet, row->time_ms);
-        sheet_text(sheet, row->actor);
-        sheet_text(sheet, row->reason);
-        sheet_text(sheet, row->remark);
-        sheet_text(sheet, row->trace_id);
-        const hf_history_details *details = &history->page->details[i];
-        sheet_int(sheet, details->backordered_after - details->backordered_before);
-        sheet_int(sheet, details->backordered_before);
-        sheet_int(sheet, details->backordered_after);
-        sheet_int(sheet, details->low_stock_threshold);
-        sheet_int(sheet, details->safety_stock);
-        sheet_int(sheet, details->requested);
-        sheet_int(sheet, details->available);
-        sheet_uint(sheet, details->other_warehouse);
-        sheet_text(sheet, details->approved_by);
-        sheet_text(sheet, details->asked_by);
-        const hf_v1_history_row *row_message = hf_history_message_at(history->page, i);
-        write_availability(sheet, row_message);
-        sheet_time(sheet, row_message->occurred_at_ms);
-        sheet_text(sheet, row_message->import_id);
-        sheet_uint(sheet, row_message->forced);
-        sheet_text(sheet, row_message->metadata);
-        sheet_text(sheet, row_message->channel);
-        if (((const struct history_export *)export->user)->has_lots) {
-            write_lots(sheet, row_message);
-        }
-        export->rows++;
-    }
-}
-
-/* Writes all pages of one history, whose first page has already been read. Returns false after
- * reporting a failed call, or after a write error. */
-static bool write_history(struct export *export, struct history_page *history)
-{
-    for (;;) {
-        if (history->verdict < 0) {
-            cli_fail_call(export->cli, history->verdict, history->page->message, NULL);
-            return false;
-        }
-        write_history_page(export, history);
-        if (!export_can_write(export) || *history->page->next_page_token == '\0') {
-            return export_can_write(export);
-        }
-        export_show_progress(export);
-        read_history(export, history, LIMIT_PAGE_ROWS);
-    }
-}
-
-static bool write_histories(struct export *export, const hf_stock_list *page)
-{
-    const struct history_export *state = export->user;
-    struct history_page *histories = memory_zalloc((page->count + 1) * sizeof *histories);
-    struct fetcher fetchers[FETCH_THREADS];
-    size_t count = 0;
-    bool good = true;
     for (size_t i = 0; i < page->count; i++) {
-        /* Fetch only the stock levels that have changed since the --after file. */
-        if (page->items[i].stock.last_index > state->position.log_index) {
-            histories[count++].stock = &page->items[i].stock;
+        /* Changes from after the start of this export belong to the next one. */
+        if (page->items[i]->log_index <= state->first_index) {
+            write_row(&export->sheet, page->items[i], state->has_lots);
+            export->rows++;
         }
     }
-    for (size_t i = 0; i < FETCH_THREADS; i++) {
-        /* Each thread gets an equal, consecutive share of the histories. */
-        size_t first = count * i / FETCH_THREADS;
-        fetchers[i] = (struct fetcher){.export = export,
-                                       .histories = histories + first,
-                                       .count = count * (i + 1) / FETCH_THREADS - first};
+}
+
+static void write_pages(struct export *export)
+{
+    struct cli *cli = export->cli;
+    struct history_export *state = export->user;
+    struct pages pages = pages_of(cli, export->sheet.out);
+    hf_v1_list_history_request list = {.size = sizeof list,
+                                       .page_size = LIMIT_PAGE_ROWS,
+                                       .all_skus = true,
+                                       .by_stock_level = true,
+                                       .sku_prefix = export_filter.sku_prefix,
+                                       .warehouse = export_filter.warehouse,
+                                       .after_log_index = state->position.log_index,
+                                       .since_ms = state->since_ms,
+                                       .until_ms = state->until_ms};
+    while (pages_next(&pages)) {
+        hf_v1_list_history_response *page;
+        bool is_first = *pages.token == '\0';
+        list.page_token = pages.token;
+        export_show_progress(export);
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_history(cli->client, &list, &cli->reading.options, &page));
+        if (pages_accept(&pages, verdict, page)) {
+            state->first_index = is_first ? page->log_index : state->first_index;
+            write_page(export, page);
+        }
+        export_note_older_node(cli, page->message);
     }
-    run_in_parallel(fetch_first_pages, fetchers, FETCH_THREADS, sizeof fetchers[0]);
-    for (size_t i = 0; i < count; i++) {
-        /* A thread leaves its remaining pages NULL after a failed call. Those pages are never
-         * accessed, because writing stops at that failure. */
-        good = good && write_history(export, &histories[i]);
-        hf_free(histories[i].page);
-    }
-    free(histories);
-    return good;
 }
 
 /* Implements --done: records in the ledger that the history is exported up to first_index.
@@ -280,7 +176,8 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
  * later, so the file has all changes up to that index. */
 static void record_export(struct export *export)
 {
-    const hf_setting_value exported = {"history_exported", (int64_t)export->first_index};
+    const struct history_export *state = export->user;
+    const hf_setting_value exported = {"history_exported", (int64_t)state->first_index};
     hf_request change = HF_REQUEST(HF_CHANGE_SETTINGS);
     hf_result *result;
     change.settings = &exported;
@@ -376,7 +273,7 @@ static bool check_position(struct export *export)
         hf_history *previous_page = page;
         hf_verdict verdict =
             CLI_CALL(export->cli,
-                     hf_find_history(export->cli->client, &filter, FIRST_PAGE_ROWS,
+                     hf_find_history(export->cli->client, &filter, DEFAULT_PAGE_ROWS,
                                      previous_page != NULL ? previous_page->next_page_token : "",
                                      &options, &page));
         hf_free(previous_page);
@@ -396,25 +293,33 @@ static bool check_position(struct export *export)
                     state->after, position->log_index);
 }
 
+static bool has_period(const struct history_export *state)
+{
+    const struct period *period = &state->period;
+    return period->since != NULL || period->until != NULL || period->month != NULL;
+}
+
 static void write_all(struct export *export)
 {
     const struct history_export *state = export->user;
-    export->with_retired = true;
     export->finished = state->done ? record_export : NULL;
     if (!read_position(export) || !check_position(export)) {
         return;
     }
-    export_read_stocks(export, write_histories);
+    write_pages(export);
     progress_clear();
+    char time[READABLE_BYTES];
     if (state->after != NULL && state->purged_until_ms != 0) {
-        char time[READABLE_BYTES];
         cli_note(export->cli, "changes after %s and up to %s may be missing: they were purged",
                  state->after, readable_time(state->purged_until_ms, time));
+    } else if (has_period(state) && state->purged_until_ms != 0) {
+        cli_note(export->cli, "changes up to %s may be missing: they were purged",
+                 readable_time(state->purged_until_ms, time));
     }
     /* A restore advances the log index by RESTORED_LOG_GAP, so a gap of that size shows that the
      * ledger was restored. */
     if (state->position.log_index != 0 &&
-        export->first_index >= state->position.log_index + RESTORED_LOG_GAP) {
+        state->first_index >= state->position.log_index + RESTORED_LOG_GAP) {
         cli_note(export->cli,
                  "the ledger was restored after the last change in %s; discard any later exports "
                  "from before the restore",
@@ -436,19 +341,29 @@ static bool check_done_option(struct cli *cli)
         return cli_usage_error(cli, "--done lets all history be purged, so it requires a complete "
                                     "export; remove --sku-prefix and --warehouse");
     }
+    if (state.done && has_period(&state)) {
+        return cli_usage_error(cli, "--done lets all history be purged, so it requires a complete "
+                                    "export; remove --since, --until and --month");
+    }
     return !state.done || export_names_file(cli) ||
            cli_usage_error(cli,
                            "--done requires a FILE, so that the export is known to be on disk");
 }
 
+static bool check_options(struct cli *cli)
+{
+    if (state.after != NULL && (state.period.since != NULL || state.period.month != NULL)) {
+        return cli_usage_error(cli,
+                               "--after and the period both set the start; remove one of them");
+    }
+    return check_done_option(cli) &&
+           parse_period_options(cli, &state.period, &state.since_ms, &state.until_ms);
+}
+
 static void run_export(struct cli *cli)
 {
-    const char *plain_columns[ALL_COLUMNS] = {NULL};
-    for (size_t i = 0; i < ALL_COLUMNS - LOT_COLUMNS; i++) {
-        plain_columns[i] = history_columns[i];
-    }
     if (export_detect_lots(cli, &state.has_lots)) {
-        export_run(cli, &state, state.has_lots ? history_columns : plain_columns, write_all);
+        export_run(cli, &state, state.has_lots ? lot_columns : plain_columns, write_all);
     }
 }
 
@@ -459,15 +374,17 @@ const struct subcommand export_history_subcommand = {
     .summary = "Export the history of all stock levels to FILE or standard output.",
     .details = "Rows are sorted by SKU and warehouse, then oldest first. The log_index and sub "
                "columns give the global order of changes. FILE is replaced only when the "
-               "export is complete.\n\n"
+               "export is complete. --since and --until select changes by the time at which they "
+               "were booked.\n\n"
                "An export contains all retained changes up to the time it started. With "
                "--after, it contains exactly the changes made since that earlier export. If "
                "there are none, no FILE is written; use the same --after file next time. If a "
                "restore has lost changes that the earlier export contains, the command fails.",
     .examples = "holdfast export history monday.csv\n"
-                "holdfast export history tuesday.csv --after monday.csv\n",
+                "holdfast export history tuesday.csv --after monday.csv\n"
+                "holdfast export history december.csv.gz --month 2026-12\n",
     .options = OPTIONS(
-        EXPORT_JSON_OPTION, EXPORT_FILTER_OPTIONS,
+        EXPORT_JSON_OPTION, EXPORT_FILTER_OPTIONS, PERIOD_OPTION_TABLE(state.period),
         FLAG_OPTION(
             "done", &state.done,
             "Record the export in the ledger once FILE is on disk, so that history awaiting "
@@ -475,7 +392,7 @@ const struct subcommand export_history_subcommand = {
         TEXT_OPTION(
             "after", &state.after, "LAST", 4096,
             "Continue from this earlier export file (default: export all retained history)")),
-    .check = check_done_option,
+    .check = check_options,
     .reads = true,
     .run = run_export,
 };

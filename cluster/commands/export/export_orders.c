@@ -35,7 +35,8 @@ static bool has_pinned_lots;
 static int64_t overcommitted(const hf_v1_order_line *line)
 {
     uint32_t number;
-    return stock_keys_find(&overcommitted_levels, line->sku, line->warehouse, &number)
+    return overcommitted_levels.count > 0 &&
+                   stock_keys_find(&overcommitted_levels, line->sku, line->warehouse, &number)
                ? ((const int64_t *)(const void *)overcommitted_units.data)[number]
                : 0;
 }
@@ -60,15 +61,17 @@ static void read_overcommitted(struct cli *cli)
 /* Writes a cell with the order's purchase limits as a JSON array, or an empty cell. */
 static void write_limits(struct sheet *sheet, const hf_v1_order *order)
 {
-    struct buffer text = {0};
-    if (order->purchase_limits_count > 0) {
-        struct json json = json_into(&text);
-        json_array_begin(&json);
-        for (size_t i = 0; i < order->purchase_limits_count; i++) {
-            render_purchase_limit(&json, order->purchase_limits[i]);
-        }
-        json_array_end(&json);
+    if (order->purchase_limits_count == 0) {
+        sheet_text(sheet, "");
+        return;
     }
+    struct buffer text = {0};
+    struct json json = json_into(&text);
+    json_array_begin(&json);
+    for (size_t i = 0; i < order->purchase_limits_count; i++) {
+        render_purchase_limit(&json, order->purchase_limits[i]);
+    }
+    json_array_end(&json);
     buffer_append(&text, "", 1);
     sheet_text(sheet, (const char *)text.data);
     buffer_free(&text);
@@ -108,11 +111,11 @@ static void write_line(struct export *export, const hf_v1_order *order, size_t a
     export->rows++;
 }
 
-static void write_page(struct export *export, const hf_order_list *page)
+static void write_page(struct export *export, const hf_v1_list_orders_response *page)
 {
     const bool *include_closed = export->user;
     for (size_t i = 0; i < page->count; i++) {
-        const hf_v1_order *order = hf_order_message_at(page, i);
+        const hf_v1_order *order = page->items[i];
         for (size_t k = 0; k < order->lines_count; k++) {
             if (*include_closed || order->lines[k]->open > 0) {
                 write_line(export, order, k, page->log_index);
@@ -125,15 +128,16 @@ static void write_all(struct export *export)
 {
     struct cli *cli = export->cli;
     struct pages pages = pages_of(cli, export->sheet.out);
-    hf_order_list *page;
+    hf_v1_list_orders_request list = {.size = sizeof list, .page_size = LIMIT_PAGE_ROWS};
     read_overcommitted(cli);
     /* Skip the loop if read_overcommitted has failed. */
     pages.more = cli->exit_code == EXIT_CODE_DONE;
     while (pages_next(&pages)) {
+        hf_v1_list_orders_response *page;
+        list.page_token = pages.token;
         export_show_progress(export);
         hf_verdict verdict =
-            CLI_CALL(cli, hf_list_orders(cli->client, NULL, LIMIT_PAGE_ROWS, pages.token,
-                                         &export->cli->reading.options, &page));
+            CLI_CALL(cli, hf_v1_list_orders(cli->client, &list, &cli->reading.options, &page));
         if (pages_accept(&pages, verdict, page)) {
             write_page(export, page);
         }

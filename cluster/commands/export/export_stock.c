@@ -12,10 +12,11 @@
  */
 #include "base/amount.h"
 #include "base/id_table.h"
+#include "base/limits.h"
 #include "cli/subcommand.h"
-#include "commands/import/lots/lot_reads.h"
 #include "export.h"
 #include "files/exported_cell.h"
+#include "lot_pages.h"
 
 #define LEVEL_COLUMNS                                                                              \
     "sku", "warehouse", "on_hand", "reserved", "available", "version", "low_stock_threshold",      \
@@ -39,6 +40,7 @@ struct stock_export {
     bool is_by_lot;
     bool omits_policies;
     struct buffer cell;
+    struct lot_pages lots;
     struct id_table written; /* the lots that have a row */
 };
 
@@ -144,7 +146,8 @@ static bool remember_lot(struct stock_export *run, const char *sku, const char *
 {
     struct buffer key = {0};
     uint32_t previous_count = run->written.count;
-    buffer_printf(&key, "%zu/%s%s", strlen(sku), sku, lot);
+    buffer_append(&key, sku, strlen(sku) + 1);
+    buffer_append_bytes(&key, bytes_of_string(lot));
     id_table_add(&run->written, buffer_bytes(&key));
     buffer_free(&key);
     return run->written.count > previous_count;
@@ -180,35 +183,34 @@ static void write_lot(struct export *export, const hf_v1_stock *stock, const hf_
  * changing. */
 static bool write_level_by_lot(struct export *export, const hf_v1_stock *stock, uint64_t log_index)
 {
-    struct cli *cli = export->cli;
-    hf_v1_list_lot_stock_response *page = read_level_lots(cli, stock, &cli->reading.options);
-    if (page == NULL) {
+    struct stock_export *run = export->user;
+    struct level_lot_rows rows;
+    if (!lot_pages_find(&run->lots, stock, log_index, &rows)) {
         return false;
     }
     /* The unassigned units, if any, are the last item, which has an empty lot id. */
-    bool has_unassigned = page->count > 0 && page->items[page->count - 1]->lot[0] == '\0';
-    size_t lot_count = page->count - (has_unassigned ? 1 : 0);
+    bool has_unassigned = rows.count > 0 && rows.items[rows.count - 1]->lot[0] == '\0';
+    size_t lot_count = rows.count - (has_unassigned ? 1 : 0);
     int64_t total = 0;
-    for (size_t i = 0; i < page->count; i++) {
-        total += page->items[i]->quantity;
+    for (size_t i = 0; i < rows.count; i++) {
+        total += rows.items[i]->quantity;
     }
-    write_level(export, stock, has_unassigned ? page->items[lot_count]->quantity : 0, total,
+    write_level(export, stock, has_unassigned ? rows.items[lot_count]->quantity : 0, total,
                 log_index);
     for (size_t i = 0; i < lot_count; i++) {
-        write_lot(export, stock, page->items[i], total, page->log_index);
+        write_lot(export, stock, rows.items[i], total, rows.log_index);
     }
-    hf_free(page);
     return true;
 }
 
 /* ---- pages ---- */
 
-static bool write_page(struct export *export, const hf_stock_list *page)
+static bool write_page(struct export *export, const hf_v1_list_stock_response *page)
 {
     struct stock_export *run = export->user;
     bool good = true;
     for (size_t i = 0; good && i < page->count; i++) {
-        const hf_v1_stock *stock = hf_stock_message_at(page, i);
+        const hf_v1_stock *stock = page->items[i];
         if (!stock->has_lots || stock->unassigned == stock->on_hand) {
             write_level(export, stock, stock->on_hand, stock->on_hand, page->log_index);
         } else {
@@ -220,7 +222,28 @@ static bool write_page(struct export *export, const hf_stock_list *page)
             run->omits_policies = !run->is_by_lot;
         }
     }
-    return good && export_can_write(export);
+    return good;
+}
+
+static void write_levels(struct export *export)
+{
+    struct cli *cli = export->cli;
+    struct pages pages = pages_of(cli, export->sheet.out);
+    hf_v1_list_stock_request list = {.size = sizeof list,
+                                     .page_size = LIMIT_PAGE_ROWS,
+                                     .sku_prefix = export_filter.sku_prefix,
+                                     .warehouse = export_filter.warehouse,
+                                     .retired_too = true};
+    while (pages_next(&pages)) {
+        hf_v1_list_stock_response *page;
+        list.page_token = pages.token;
+        export_show_progress(export);
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_stock(cli->client, &list, &cli->reading.options, &page));
+        if (pages_accept(&pages, verdict, page) && !write_page(export, page)) {
+            pages.more = false;
+        }
+    }
 }
 
 /* Writes a row for each lot that has none yet. Even an empty lot needs its expiry date and recall
@@ -256,8 +279,7 @@ static void write_lots_without_rows(struct export *export)
 static void write_all(struct export *export)
 {
     const struct stock_export *run = export->user;
-    export->with_retired = true;
-    export_read_stocks(export, write_page);
+    write_levels(export);
     if (run->is_by_lot && export->cli->exit_code == EXIT_CODE_DONE) {
         bool has_levels = export->cli->reading.has_rows;
         write_lots_without_rows(export);
@@ -290,7 +312,10 @@ static bool by_lot;
 
 static void run_export(struct cli *cli)
 {
-    struct stock_export run = {.is_by_lot = by_lot};
+    struct stock_export run = {.is_by_lot = by_lot,
+                               .lots = {.cli = cli,
+                                        .sku_prefix = export_filter.sku_prefix,
+                                        .warehouse = export_filter.warehouse}};
     if (by_lot || export_detect_lots(cli, &run.is_by_lot)) {
         export_run(cli, &run, run.is_by_lot ? lot_columns : plain_columns, write_all);
     }
@@ -301,6 +326,7 @@ static void run_export(struct cli *cli)
         cli_note(cli, "warning: the policies for lots are not exported, because the ledger has no "
                       "lot yet; to include them, use --by-lot");
     }
+    lot_pages_free(&run.lots);
     id_table_free(&run.written);
     buffer_free(&run.cell);
 }

@@ -1,7 +1,6 @@
 /*
  * export_transfers.c - `holdfast export transfers`: writes a row for each transfer line in transit.
- * A transfer line is one SKU and quantity in a transfer. hf_list_transfers does not return the
- * lines, so each transfer is read separately.
+ * A transfer line is one SKU and quantity in a transfer.
  *
  * If the ledger tracks lots, a transfer line is written as several rows: one for each lot, and one
  * for the units that belong to no lot.
@@ -24,11 +23,10 @@ static const char *condition_name(hf_v1_condition condition)
     return condition == HF_V1_CONDITION_INSPECTION ? "INSPECTION" : "SELLABLE";
 }
 
-static void write_row(struct export *export, const hf_v1_get_transfer_response *reply,
+static void write_row(struct export *export, const hf_v1_transfer_on_its_way *transfer,
                       const hf_v1_line *line, hf_v1_lot_units units)
 {
     struct sheet *sheet = &export->sheet;
-    const hf_v1_transfer_on_its_way *transfer = reply->transfer;
     sheet_text(sheet, transfer->transfer_id);
     sheet_text(sheet, line->sku);
     sheet_uint(sheet, transfer->from_outside ? 0 : line->warehouse);
@@ -38,7 +36,7 @@ static void write_row(struct export *export, const hf_v1_get_transfer_response *
     sheet_time(sheet, transfer->expected_at_ms);
     sheet_text(sheet, transfer->actor);
     sheet_text(sheet, transfer->reason);
-    sheet_uint(sheet, reply->log_index);
+    sheet_uint(sheet, export->cli->reading.log_index);
     sheet_text(sheet, condition_name(transfer->condition));
     if (sheet->columns == lot_columns) {
         sheet_text(sheet, units.lot);
@@ -48,7 +46,7 @@ static void write_row(struct export *export, const hf_v1_get_transfer_response *
 
 /* Writes the rows of one transfer line. `shipped` lists the line's lots, or is NULL if there are
  * none. */
-static bool write_line(struct export *export, const hf_v1_get_transfer_response *reply,
+static bool write_line(struct export *export, const hf_v1_transfer_on_its_way *transfer,
                        const hf_v1_line *line, const hf_v1_transfer_progress *shipped)
 {
     int64_t left = line->quantity;
@@ -61,11 +59,11 @@ static bool write_line(struct export *export, const hf_v1_get_transfer_response 
         units.quantity -= units.arrived;
         left -= units.quantity;
         if (units.quantity > 0) {
-            write_row(export, reply, line, units);
+            write_row(export, transfer, line, units);
         }
     }
     if (left > 0) {
-        write_row(export, reply, line, (hf_v1_lot_units){.lot = "", .quantity = left});
+        write_row(export, transfer, line, (hf_v1_lot_units){.lot = "", .quantity = left});
     }
     return true;
 }
@@ -83,49 +81,33 @@ static const hf_v1_transfer_progress *find_lots(const hf_v1_transfer_on_its_way 
     return NULL;
 }
 
-static bool write_lines(struct export *export, const hf_v1_get_transfer_response *reply)
+static bool write_lines(struct export *export, const hf_v1_transfer_on_its_way *transfer)
 {
     bool good = true;
-    for (size_t i = 0; good && i < reply->transfer->lines_count; i++) {
-        const hf_v1_line *line = reply->transfer->lines[i];
-        good = write_line(export, reply, line, find_lots(reply->transfer, line));
+    for (size_t i = 0; good && i < transfer->lines_count; i++) {
+        const hf_v1_line *line = transfer->lines[i];
+        good = write_line(export, transfer, line, find_lots(transfer, line));
     }
     return good;
-}
-
-/* Writes the lines of a transfer, or nothing if it was closed after it was listed. Returns false
- * after reporting a failed call. */
-static bool write_transfer(struct export *export, const char *id)
-{
-    struct cli *cli = export->cli;
-    const hf_v1_get_transfer_request get = {.size = sizeof get, .transfer_id = id};
-    hf_v1_get_transfer_response *reply;
-    hf_verdict verdict =
-        CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
-    if (verdict < 0) {
-        cli_fail_call(cli, verdict, reply->message, NULL);
-    }
-    bool good = verdict != HF_OK || write_lines(export, reply);
-    hf_free(reply);
-    /* A negative verdict is a failed call. A positive one is HF_OK or a refusal, such as for a
-     * closed transfer. */
-    return good && verdict > 0;
 }
 
 static void write_all(struct export *export)
 {
     struct cli *cli = export->cli;
     struct pages pages = pages_of(cli, export->sheet.out);
+    hf_v1_list_transfers_request list = {
+        .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .with_lines = true};
     while (pages_next(&pages)) {
-        hf_transfer_list *page;
+        hf_v1_list_transfers_response *page;
+        list.page_token = pages.token;
         export_show_progress(export);
         hf_verdict verdict =
-            CLI_CALL(cli, hf_list_transfers(cli->client, LIMIT_PAGE_ROWS, pages.token,
-                                            &cli->reading.options, &page));
+            CLI_CALL(cli, hf_v1_list_transfers(cli->client, &list, &cli->reading.options, &page));
         bool good = pages_accept(&pages, verdict, page);
         for (size_t i = 0; good && i < page->count; i++) {
-            good = write_transfer(export, page->items[i].transfer_id);
+            good = write_lines(export, page->items[i]);
         }
+        export_note_older_node(cli, page->message);
         pages.more = pages.more && good;
     }
 }

@@ -34,6 +34,7 @@ WRAP(hf_submit_requests);
 WRAP(hf_list_warehouses);
 WRAP(hf_v1_get_order);
 WRAP(hf_v1_get_transfer);
+WRAP(hf_v1_list_history);
 WRAP(hf_v1_list_transfers);
 WRAP(hf_v1_list_warehouses);
 
@@ -252,6 +253,17 @@ hf_verdict __wrap_hf_find_history(hf_client *client, const hf_history_filter *fi
     /* The history of one order and SKU is what makes up for an incomplete one. */
     if (filter->since_ms < number_in("STAND_IN_PURGED") &&
         (filter->order_id == NULL || filter->sku == NULL)) {
+        (*out)->incomplete_until_ms = number_in("STAND_IN_PURGED");
+    }
+    return verdict;
+}
+
+hf_verdict __wrap_hf_v1_list_history(hf_client *client, const hf_v1_list_history_request *request,
+                                     const hf_call_options *options,
+                                     hf_v1_list_history_response **out)
+{
+    hf_verdict verdict = __real_hf_v1_list_history(client, request, options, out);
+    if (request->since_ms < number_in("STAND_IN_PURGED")) {
         (*out)->incomplete_until_ms = number_in("STAND_IN_PURGED");
     }
     return verdict;

@@ -374,6 +374,11 @@ class Reads(unittest.TestCase):
             self.assertEqual(told in result.stderr, True, result.stderr)
             self.assertEqual(bool(result.stderr), bool(told))
 
+    def test_an_export_of_a_purged_period(self):
+        for purged, options, is_noted in (("1000", ("--since", "1h"), False), (TOMORROW_MS, ("--since", "1h"), True), (TOMORROW_MS, (), False)):
+            result = holdfast("export", "history", *options, given=changes(2), STAND_IN_PURGED=purged)
+            self.assertEqual((result.returncode, b"they were purged" in result.stderr), (0, is_noted))
+
     def test_times_as_people_type_them(self):
         for time in ("9:00", "23:59:59", "2h", "1h30m", "now", "today", "yesterday", "2020-11-20", "20.11.2020", "2020-11-20 07:35", "2020-11-20T07:35:00Z", "1605857700"):
             self.assertEqual(holdfast("stock", "history", "--since", time).returncode, 0, time)

@@ -1,0 +1,320 @@
+#!/usr/bin/python3
+"""Exports and searches of the history: periods, file formats, scopes, and changes while they run."""
+
+import csv
+import datetime
+import gzip
+import io
+import json
+import re
+import subprocess
+import urllib.request
+
+import harness  # first: it finds grpcio and the stubs
+
+# isort: split
+import grpc
+from holdfast.v1 import ledger_pb2 as api
+from import_case import USAGE, FeedCase, text_of
+from secured_node import SecuredNode
+
+from cluster import list_all
+
+DENIED = 3
+
+
+def rows_of(text):
+    return list(csv.DictReader(io.StringIO(text.removeprefix("\ufeff"), newline="")))
+
+
+def calls_of(address):
+    """The ledger calls that a node has answered."""
+    with urllib.request.urlopen(f"http://{address}/metrics", timeout=harness.seconds(30)) as response:
+        text = response.read().decode()
+    return sum(map(int, re.findall(r"(?m)^holdfast_call_duration_seconds_count\{.*\} (\d+)$", text)))
+
+
+class ExportCase(FeedCase):
+    def export(self, *arguments):
+        return rows_of(self.holdfast("export", *arguments).stdout)
+
+    def batch(self, lines):
+        self.holdfast("batch", self.write("\n".join(lines)))
+
+    def export_around(self, kind, change):
+        """Calls `change` while the export waits to write its first page, which exceeds the pipe's capacity."""
+        command = [harness.HOLDFAST, "export", kind, "--endpoints", self.endpoints]
+        with harness.spawn(command, stdout=subprocess.PIPE, bufsize=0, pipesize=4096) as running:
+            first = running.stdout.read(1)
+            change()
+            text = (first + running.stdout.read()).decode()
+        self.assertEqual(running.returncode, 0)
+        return rows_of(text)
+
+
+class History(ExportCase):
+    def test_a_period(self):
+        self.batch(["stock set B 1", "stock set A 1"])
+        since = self.moment()
+        self.batch(["stock set B 2", "stock set A 2", "stock set A 2 --warehouse 2"])
+        until = self.moment()
+        self.batch(["stock set A 3", "stock set C 3"])
+
+        def found(*options):
+            return [row["sku"] + row["on_hand_after"] for row in self.export("history", *options)]
+
+        self.assertEqual(found("--since", since, "--until", until), ["A2", "A2", "B2"])
+        self.assertEqual(found("--since", since, "--warehouse", 1), ["A2", "A3", "B2", "C3"])
+        self.assertEqual(found("--until", since, "--sku-prefix", "B"), ["B1"])
+        self.assertEqual(found("--month", "2020-01"), [])
+        # The start is inclusive, and the end is not.
+        time = next(row["time"] for row in self.export("history") if row["sku"] == "C")
+        self.assertIn("C3", found("--since", time))
+        self.assertNotIn("C3", found("--until", time))
+
+        first = self.directory / "first.csv"
+        self.holdfast("export", "history", first, "--until", since)
+        self.assertEqual(found("--after", first, "--until", until), ["A2", "A2", "B2"])
+        for options, message in (
+            (("--done", "--since", since), "complete export"),
+            (("--done", "--until", until), "complete export"),
+            (("--done", "--month", "2020-01"), "complete export"),
+            (("--after", first, "--month", "2020-01"), "both set the start"),
+            (("--after", first, "--since", since), "both set the start"),
+            (("--since", until, "--until", since), "--until"),
+        ):
+            run = self.holdfast("export", "history", self.directory / "refused.csv", *options, status=USAGE)
+            self.assertIn(message, run.stderr)
+        self.assertEqual(list(self.directory.glob("refused*")), [])
+
+    def test_the_origin_of_a_receipt_is_the_last_column(self):
+        self.batch(["warehouse put 2 --name Store", "stock set A 9", "transfer ship inside A=1 --to 2"])
+        self.batch(
+            ["transfer ship outside A=2 --to 2 --from-outside", "transfer receive inside", "transfer receive outside"]
+        )
+        for columns in (["channel", "from_outside"], ["blocked_change", "from_outside"]):
+            rows = self.export("history")
+            self.assertEqual(list(rows[0])[-2:], columns)
+            origins = {(row["order_id"], row["op"]): row["from_outside"] for row in rows if row["from_outside"]}
+            self.assertEqual(origins, {("inside", "TRANSFER_IN"): "0", ("outside", "TRANSFER_IN"): "1"})
+            self.holdfast("lot", "put", "A", "L1", "--expires", "2099-01-01")
+        lines = self.json_lines("export", "history")
+        self.assertEqual([line["from_outside"] for line in lines if "from_outside" in line], [0, 1])
+
+    def test_changes_during_an_export_belong_to_the_next(self):
+        skus = [f"s{number:04}" for number in range(2500)]
+        self.load(text_of(dict.fromkeys(skus, 5)))
+        rows = self.export_around("history", lambda: self.batch(["order sell o s0000=1 s2400=1", "stock set t 1"]))
+        self.assertEqual([(row["sku"], row["op"]) for row in rows], [(sku, "SET") for sku in skus])
+
+    def test_invalid_requests(self):
+        ledger = self.cluster.leader().stubs.ledger
+        for fields in (
+            {"by_stock_level": True, "sku": "A"},
+            {"by_stock_level": True, "all_skus": True, "order_id": "o"},
+            {"by_stock_level": True, "all_skus": True, "newest_first": True},
+            {"all_skus": True, "sku_prefix": "A"},
+            {"all_skus": True, "after_log_index": 1},
+            {"by_stock_level": True, "all_skus": True, "page_token": "6b41"},
+        ):
+            with self.assertRaises(grpc.RpcError, msg=fields) as refused:
+                ledger.ListHistory(api.ListHistoryRequest(**fields))
+            self.assertEqual(refused.exception.code(), grpc.StatusCode.INVALID_ARGUMENT)
+
+    def test_a_search_by_actor_keeps_the_log_order(self):
+        """The search in log order needs 15 calls. The scan takes over after the first, which has some of the rows."""
+        for part in range(3):
+            self.batch([f"stock set {sku}{part} 1 --actor ann" for sku in "zma"] + ["stock set b 1 --actor anna"])
+            self.load(text_of({f"s{part}-{number}": 1 for number in range(9500)}))
+        self.batch(["stock set y 1 --actor ann", "stock set c 1 --actor ann"])
+        request = api.ListHistoryRequest(all_skus=True, actor="ann")
+        expected = [row.sku for row in list_all(self.cluster.leader().stubs.ledger.ListHistory, request, "rows")]
+        self.assertEqual(len(expected), 11)
+
+        def found(*options):
+            before = calls_of(self.endpoints)
+            rows = self.json_lines("stock", "history", "--actor", "ann", *options)
+            self.assertLess(calls_of(self.endpoints) - before, 10, options)
+            return [row["sku"] for row in rows]
+
+        self.assertEqual(found(), expected)
+        self.assertEqual(found("--newest-first"), expected[::-1])
+        self.assertEqual(found("--last", 7), expected[-7:])
+        self.assertEqual(found("--last", 20, "--newest-first"), expected[::-1])
+        self.assertEqual(len(self.holdfast("stock", "history", "--actor", "ann").stdout.splitlines()), 12)
+
+
+class Lots(ExportCase):
+    def test_lots_and_levels_from_several_pages(self):
+        """Each level has one to three lots, or none, and a later level gets its first lot during the export."""
+        lots = {
+            (f"s{number:04}", f"L{lot}"): number + 1 for number in range(0, 1500, 2) for lot in range(number % 3 + 1)
+        }
+        plain = {f"s{number:04}": 7 for number in range(1, 1500, 2)}
+        self.load(text_of(plain))
+        lines = "".join(f"{sku},{lot},2099-01-01,{quantity}\n" for (sku, lot), quantity in lots.items())
+        self.load(f"sku,lot,expires,on_hand\n{lines}")
+        before = calls_of(self.endpoints)
+        self.export("stock")
+        self.assertLess(calls_of(self.endpoints) - before, 15)
+
+        receipt = ("stock", "adjust", "s1001", 3, "--reason", "RECEIVE", "--lot", "new", "--expires", "2099-01-01")
+        rows = self.export_around("stock", lambda: self.holdfast(*receipt))
+        found = {(row["sku"], row["lot"]): int(row["on_hand"]) for row in rows if row["on_hand"] != "0"}
+        self.assertEqual(found, lots | {(sku, ""): 7 for sku in plain} | {("s1001", "new"): 3})
+
+
+LISTS = (
+    "stock list",
+    "stock list --at now",
+    "stock list --at now --warehouse 1",
+    "stock history",
+    "stock history --actor ann",
+    "stock movements",
+    "item search",
+    "order list",
+    "order history wide",
+    "lot list",
+    "lot list --all",
+    "lot list --unverified",
+    "lot trace hot L",
+    "quota list",
+    "count list",
+    "count show whole",
+    "warehouse list",
+    "pool list",
+    "transfer list",
+    "transfer list --closed",
+    "report expiring --within 1000d",
+    "export stock",
+    "export orders --all",
+    "export history",
+    "export warehouses",
+    "export transfers",
+    "export items",
+)
+
+
+class Calls(ExportCase):
+    def fill(self, count):
+        """Gives each list at least `count` rows."""
+        expires = (datetime.date.today() + datetime.timedelta(days=100)).isoformat()
+        lots = "".join(f"s{number},L{lot},{expires},50\n" for number in range(count) for lot in (1, 2))
+        self.load(f"sku,lot,expires,on_hand\n{lots}hot,L,{expires},1000000\n")
+        for first in range(0, count, 100):
+            lines = [
+                line.format(number, number + 2)
+                for number in range(first, min(count, first + 100))
+                for line in (
+                    "warehouse put {1} --name store-{1}",
+                    "pool put p{0} 1,{1}",
+                    "item put s{0} --name item-{0}",
+                    "quota put s{0} app --quantity 1",
+                    "order reserve o{0} s{0}=1",
+                    "order sell sale{0} hot=1 --actor ann",
+                    "transfer ship open{0} s{0}=1 --to 2",
+                    "transfer ship closed{0} s{0}=1 --to 2",
+                    "transfer receive closed{0}",
+                    "count open c{0} s{0} --warehouse 2",
+                )
+            ]
+            self.batch(lines)
+        self.holdfast("order", "reserve", "wide", *(f"s{number}=1" for number in range(count)))
+        self.holdfast("count", "open", "whole")
+        counted = self.write(f"sku,lot,expires,counted\n{lots}")
+        self.holdfast("count", "submit", "whole", "--file", counted, "--counted-at", self.moment())
+
+    def test_no_list_makes_a_call_for_each_row(self):
+        self.fill(100)
+        for command in LISTS:
+            with self.subTest(command):
+                before = calls_of(self.endpoints)
+                self.assertGreaterEqual(len(self.json_lines(*command.split())), 100)
+                self.assertLess(calls_of(self.endpoints) - before, 12)
+
+    def test_long_transfers_shorten_the_page(self):
+        lines = [f"s{number:04}=1" for number in range(1500)]
+        self.load(text_of({line[:-2]: 0 for line in lines}))
+        for name in "abc":
+            self.holdfast("transfer", "ship", name, *lines, "--to", 1, "--from-outside")
+        page = self.cluster.leader().stubs.ledger.ListTransfers(api.ListTransfersRequest(with_lines=True))
+        self.assertEqual([len(transfer.lines) for transfer in page.transfers], [1500, 1500])
+        found = [(row["transfer_id"], row["sku"] + "=" + row["in_transit"]) for row in self.export("transfers")]
+        self.assertEqual(found, [(name, line) for name in "abc" for line in lines])
+
+
+class FileNames(ExportCase):
+    def test_gzip(self):
+        self.load(text_of({f"s{number}": number for number in range(3000)}))
+        for kind, name, options in (("history", "h.csv", ()), ("history", "h.jsonl", ("--json",)), ("items", "i", ())):
+            self.holdfast("export", kind, self.directory / name, *options)
+            self.holdfast("export", kind, self.directory / f"{name}.GZ", *options)
+            compressed = (self.directory / f"{name}.GZ").read_bytes()
+            self.assertEqual(gzip.decompress(compressed), (self.directory / name).read_bytes())
+        self.stock("set", "new", 1)
+        self.assertEqual(
+            [row["sku"] for row in self.export("history", "--after", self.directory / "h.csv.GZ")], ["new"]
+        )
+        self.holdfast("export", "stock", self.directory / "stock.csv.gz")
+        self.holdfast("import", self.directory / "stock.csv.gz")
+
+    def test_a_failed_write_of_gzip_is_reported(self):
+        (self.directory / "full.csv.gz").symlink_to("/dev/full")
+        run = self.holdfast("export", "history", self.directory / "full.csv.gz", "--done", status=USAGE)
+        self.assertIn("No space left", run.stderr)
+
+    def test_other_formats_are_refused(self):
+        self.stock("set", "A", 1)
+        for name in ("h.parquet", "h.XLSX", "h.csv.zst", "h.zip", "h.parquet.gz", "h.tar.gz", "h.jsonl", "h.json.gz"):
+            (self.directory / name).write_text("before")
+            for command in ("export history", "export stock", "report abc"):
+                run = self.holdfast(*command.split(), self.directory / name, status=USAGE)
+                self.assertIn("name with .csv", run.stderr)
+            self.assertEqual((self.directory / name).read_text(), "before")
+        for name in ("h", "h.txt", "h.2026-12", "zip", "h.zip.csv"):
+            self.holdfast("export", "history", self.directory / name)
+            self.assertEqual(len(rows_of((self.directory / name).read_text())), 1)
+
+
+class Scopes(harness.TestCase):
+    def test_an_export_has_the_history_of_the_levels_that_its_user_may_read(self):
+        node = SecuredNode(self)
+        levels = [
+            (f"{letter}{number:03}", warehouse) for letter in "ABC" for number in range(600) for warehouse in (1, 2)
+        ]
+        path = node.directory / "stock.csv"
+        path.write_text("sku,warehouse,on_hand\n" + "".join(f"{sku},{warehouse},1\n" for sku, warehouse in levels))
+        node.run("import", path)
+
+        def run(token, *words):
+            return harness.holdfast(*words, endpoints=node.address, environment={"HOLDFAST_TOKEN": token})
+
+        def levels_in(done):
+            return [(row["sku"], row["warehouse"]) for row in map(json.loads, done.stdout.splitlines())]
+
+        node.run("user", "set", "two", "read@1:A", "read@2:C")
+        users = {
+            node.run("user", "token", "add", "two").strip(): 1200,
+            node.add_token("store", "read@2"): 1800,
+            node.add_token("brand", "read:B"): 1200,
+            node.add_token("shop", "availability"): 0,
+        }
+        for token, count in users.items():
+            self.assertEqual(len(levels_in(run(token, "export", "history", "--json"))), count)
+            for options in ((), ("--sku-prefix", "A"), ("--sku-prefix", "B1"), ("--warehouse", 1)):
+                history, stock = (run(token, "export", kind, "--json", *options) for kind in ("history", "stock"))
+                self.assertEqual(
+                    (history.returncode, levels_in(history)), (stock.returncode, levels_in(stock)), options
+                )
+                self.assertEqual(history.returncode, 0 if levels_in(history) else DENIED)
+
+        for name, lines in (("a", ["A000=1"]), ("ab", ["A001=1", "B001=1"]), ("b", ["B002=1"])):
+            node.run("transfer", "ship", name, *lines, "--to", 2)
+        for token in users:
+            exported = run(token, "export", "transfers", "--json").stdout.splitlines()
+            readable = {name for name in ("a", "ab", "b") if run(token, "transfer", "list", name).returncode == 0}
+            self.assertEqual({json.loads(line)["transfer_id"] for line in exported}, readable)
+
+
+if __name__ == "__main__":
+    harness.main()
