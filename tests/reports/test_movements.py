@@ -300,7 +300,7 @@ class Stories(Case):
 
 
 class RealOrders(Case):
-    """No SKU has stock until its delivery in the middle of a month. A tenth of the invoices is booked a day late."""
+    """A monthly delivery brings 90 % of the units sold, so shortfalls grow. A tenth of the invoices is a day late."""
 
     QUERY = """
         WITH months AS (
@@ -323,7 +323,8 @@ class RealOrders(Case):
         sold = collections.Counter()
         for time, _, sku, units in lines:
             sold[time[:7], sku] += max(units, 0)
-        return lines + [(f"{month}-15 07:00", "PO", sku, -units) for (month, sku), units in sold.items() if units]
+        delivered = {key: units * 9 // 10 for key, units in sold.items() if units > 1}
+        return lines + [(f"{month}-15 07:00", "PO", sku, -units) for (month, sku), units in delivered.items()]
 
     def replay(self, lines):
         self.ledger.send(f"at {time_of('2010-11-01')}")
