@@ -189,16 +189,22 @@ enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_co
     return LEDGER_AWAITS_APPROVAL;
 }
 
+static struct request *request_of(struct model *model, uint64_t number, struct bytes request_id)
+{
+    struct request *request = model->requests.items;
+    while (request->reply.adjustment != number ||
+           !bytes_equal(request->asked->request_id, request_id) ||
+           request->reply.verdict != LEDGER_AWAITS_APPROVAL) {
+        request++;
+    }
+    return request;
+}
+
 /* Gives the request that asked for it its final verdict. */
 static struct request_record *decide(struct model *model, const struct adjustment *adjustment,
                                      enum ledger_verdict verdict)
 {
-    struct request *request = model->requests.items;
-    while (request->reply.adjustment != adjustment->number ||
-           !bytes_equal(request->asked->request_id, adjustment->record.request_id) ||
-           request->reply.verdict != LEDGER_AWAITS_APPROVAL) {
-        request++;
-    }
+    struct request *request = request_of(model, adjustment->number, adjustment->record.request_id);
     if (model->has_savepoint) {
         *array_add(&model->deeds) =
             (struct deed){DEED_REPLY, (uint32_t)(request - model->requests.items), 0};
@@ -292,6 +298,17 @@ static struct ledger_command asked_command(const struct adjustment_record *recor
     return asked;
 }
 
+/* From version 7 on, an approval does not undo a retirement that came after the request. */
+static bool undoes_retirement(struct model *model, uint64_t number,
+                              const struct adjustment_record *record)
+{
+    const struct request_record *reply = &request_of(model, number, record->request_id)->reply;
+    bool is_feed_row = record->given_ms != 0 && record->import_id.len != 0;
+    return model_version(model) >= 7 && !is_feed_row &&
+           state_record(model, record->sku, record->warehouse).retired &&
+           !(reply->has_stock && reply->stock.retired);
+}
+
 static void approve(struct model *model, const struct ledger_command *command,
                     const struct adjustment_record record, struct ledger_result *result)
 {
@@ -322,6 +339,9 @@ static void approve(struct model *model, const struct ledger_command *command,
     wants_take(&model->wants, asked.lines, asked.line_count);
     if (!record.is_set) {
         judge_by_kind(model, &asked, result);
+    } else if (undoes_retirement(model, command->adjustment, &record)) {
+        result->verdict = LEDGER_COUNT_STALE;
+        rules_show_stock(model, &asked, result);
     } else if ((result->verdict = set_later(model, &record, &sighting)) == LEDGER_OK) {
         rules_approved(model, &asked, &sighting, result);
     } else {

@@ -165,6 +165,32 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
     }
 }
 
+/* Reads the record of the request that created the adjustment, with its key and its stored value.
+ * Returns false after a storage error. */
+static bool load_request(struct ledger *ledger, const struct adjustment_slot *slot,
+                         struct ledger_key *key, struct bytes *value,
+                         struct request_record *request)
+{
+    if (ledger_failed(ledger) ||
+        !shared_id_find_adjustment(ledger->store, slot->number, &slot->record, key,
+                                   &ledger->error) ||
+        !ledger_get(ledger, key, value) ||
+        !stored_request_decode(&ledger->times, *value, request, &ledger->failed, &ledger->error)) {
+        ledger_inconsistent(ledger, "missing request record for adjustment %" PRIu64, slot->number);
+        return false;
+    }
+    return true;
+}
+
+bool ledger_was_retired_at_request(struct ledger *ledger, const struct adjustment_slot *slot)
+{
+    struct request_record request;
+    struct ledger_key key;
+    struct bytes value;
+    return load_request(ledger, slot, &key, &value, &request) && request.has_stock &&
+           request.stock.retired;
+}
+
 /* ---- ending a pending adjustment ---- */
 
 static void store_outcome(struct ledger *ledger, const struct adjustment_slot *slot,
@@ -173,12 +199,7 @@ static void store_outcome(struct ledger *ledger, const struct adjustment_slot *s
     struct request_record request;
     struct ledger_key key;
     struct bytes value;
-    if (ledger_failed(ledger) ||
-        !shared_id_find_adjustment(ledger->store, slot->number, &slot->record, &key,
-                                   &ledger->error) ||
-        !ledger_get(ledger, &key, &value) ||
-        !stored_request_decode(&ledger->times, value, &request, &ledger->failed, &ledger->error)) {
-        ledger_inconsistent(ledger, "missing request record for adjustment %" PRIu64, slot->number);
+    if (!load_request(ledger, slot, &key, &value, &request)) {
         return;
     }
     struct hash128 before = ledger_record_hash(&key, value);

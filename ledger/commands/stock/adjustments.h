@@ -31,6 +31,9 @@ struct adjustment_slot *ledger_load_adjustment(struct ledger *ledger, uint64_t n
 bool ledger_adjustment_command(struct ledger *ledger, const struct adjustment_record *record,
                                struct ledger_command_lines *lines, struct ledger_command *command);
 
+/* Returns whether the stock level was already retired when the adjustment was requested. */
+bool ledger_was_retired_at_request(struct ledger *ledger, const struct adjustment_slot *slot);
+
 /* The result that is returned to retries of the original request. */
 struct adjustment_outcome {
     enum ledger_verdict verdict;

@@ -51,6 +51,15 @@ static const struct stock_slot *load_and_report_stock(struct approval *approval)
     return level;
 }
 
+/* A SetStock revives a retired stock level, unless it is a feed row. The requester did not ask for
+ * that if the retirement came later. */
+static bool undoes_later_retirement(const struct approval *approval, const struct stock_slot *level)
+{
+    return ledger_has(approval->ledger, FEATURE_INHERITED_RETIREMENT) && level->record.retired &&
+           !ledger_is_feed_row(&approval->requested) &&
+           !ledger_was_retired_at_request(approval->ledger, approval->slot);
+}
+
 /* Fills approval->observation for an approved SetStock, starting with the time as of which the
  * quantity is set. Before ledger version 5 (FEATURE_SIGNED_STOCK), also computes the difference to
  * apply to on_hand. That difference allows for the corrections and backdated movements that were
@@ -61,6 +70,12 @@ static enum ledger_verdict check_set(struct approval *approval)
     struct approved_observation *observation = &approval->observation;
     const struct stock_slot *level = load_and_report_stock(approval);
     assert(record->is_set && !record->is_superseded);
+    if (undoes_later_retirement(approval, level)) {
+        approval->result->message =
+            "the stock level was retired after this adjustment was requested; reject it, and "
+            "request it again if the stock level should be on sale";
+        return LEDGER_COUNT_STALE;
+    }
     observation->time_ms = adjustment_time_ms(record);
     observation->change = record->change;
     if (record->from.index != 0 && ledger_has(approval->ledger, FEATURE_SIGNED_STOCK)) {

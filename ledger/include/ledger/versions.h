@@ -160,7 +160,7 @@ enum ledger_feature {
     FEATURE_FORCED_DEDUCT_AFTER_RETURN = 7,
     /* A TRANSFER_IN row did not record whether its units came from outside. */
     FEATURE_RECEIPT_ORIGIN = 7,
-    /* A return or a transfer put a retired SKU on sale if it created a stock level. */
+    /* A return or transfer into a new stock level, or an approval, could undo a retirement. */
     FEATURE_INHERITED_RETIREMENT = 7,
 };
 

@@ -172,6 +172,37 @@ static const struct fixture_case cases[] = {
      "sell o A=5 => OK DEDUCTED\n"
      "set A 12 id=r last-index=6 => OK replayed 12/0 v2\n"
      "stock A => 7/0 v3\n"},
+    {"an approval does not undo a later retirement",
+     "set A 10 => OK 10/0 v1\n"
+     "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+     "set A 20 actor=tom => AWAITS_APPROVAL ...\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "approve 1 actor=mia => COUNT_STALE 10/0 v1 retired\n"
+     "reject 1 actor=mia => OK\n"
+     "set A 20 actor=tom => AWAITS_APPROVAL ...\n"
+     "approve 2 actor=mia => OK 20/0 v2\n"},
+    {"nor one by an undo", "set A 10 => OK 10/0 v1\n"
+                           "retire A => OK 10/0 v1 retired\n"
+                           "set A 10 import=i => OK ...\n"
+                           "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+                           "set A 20 actor=tom => AWAITS_APPROVAL ...\n"
+                           "undo i => OK ...\n"
+                           "approve 1 actor=mia => COUNT_STALE 10/0 v1 retired\n"},
+    {"a feed row is approved after a retirement, and revives nothing",
+     "set A 10 => OK 10/0 v1\n"
+     "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+     "wait 1h\n"
+     "set A 20 actor=tom import=i as-of=-1m => AWAITS_APPROVAL ...\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "approve 1 actor=mia => OK existed 20/0 v2 retired\n"},
+    {"at version 6 an approval revives",
+     "version 1\n"
+     "raise 6 => OK\n"
+     "set A 10 => OK 10/0 v1\n"
+     "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+     "set A 20 actor=tom => AWAITS_APPROVAL ...\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "approve 1 actor=mia => OK 20/0 v2\n"},
     {"version 6 has no expected_last_index",
      "version 1\n"
      "raise 6 => OK\n"
