@@ -355,7 +355,7 @@ class Reads(unittest.TestCase):
         self.assertIn(b"may be missing: they were purged, or", holdfast("stock", "history", STAND_IN_PURGED="1000", **three).stderr)
         result = holdfast("stock", "history", "--since", "1h", STAND_IN_PURGED="1000", **three)
         self.assertEqual((result.returncode, result.stderr), (0, b""))
-        self.assertEqual(result.stdout.splitlines()[0].split(), b"TIME SKU OP CHANGE HELD ORDER, REASON".split())  # nothing in the others
+        self.assertEqual(result.stdout.splitlines()[0].split(), b"TIME SKU WH OP CHANGE HELD ORDER, REASON".split())  # nothing in the others
         order = {"given": (*X, "order reserve o x=2", "order deduct o x=1", "order release o"), "STAND_IN_PAGED": "1"}
         # The history of an order of the first ledger version is incomplete: its SKUs are asked, too, and what both tell is shown once.
         for purged in ("0", TOMORROW_MS):
