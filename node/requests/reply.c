@@ -7,7 +7,6 @@
 #include "ledger/allocation.h"
 #include "ledger/lot.h"
 #include "reply_parts.h"
-#include "row_pack.h"
 #include "rpc/protobuf_wire.h"
 
 /* Serializes a message. The caller passes in the packed size, because computing it takes a pass
@@ -32,9 +31,6 @@ static void put_varint(struct buffer *out, uint64_t value)
 
 void reply_pack_field(struct buffer *out, unsigned field_number, const ProtobufCMessage *message)
 {
-    if (row_pack(out, field_number, message)) {
-        return;
-    }
     size_t size = protobuf_c_message_get_packed_size(message);
     put_varint(out, (uint64_t)field_number << 3 | WIRE_BYTES);
     put_varint(out, size);

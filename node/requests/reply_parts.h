@@ -31,15 +31,13 @@ static inline void *new_message(struct arena *arena, const ProtobufCMessageDescr
     return message;
 }
 
-/* Returns a NUL-terminated copy of `text` in the arena. Empty texts share one constant. */
+/* Returns a NUL-terminated copy of `text` in the arena. */
 static inline char *copy_text(struct arena *arena, struct bytes text)
 {
-    static const char empty[] = "";
-    if (text.len == 0) {
-        return (char *)empty;
-    }
     char *copy = must_alloc(arena, text.len + 1);
-    memcpy(copy, text.data, text.len);
+    if (text.len != 0) {
+        memcpy(copy, text.data, text.len);
+    }
     copy[text.len] = '\0';
     return copy;
 }

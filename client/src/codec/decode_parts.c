@@ -4,8 +4,6 @@
  */
 #include "decode_parts.h"
 
-#include "unpack.h"
-
 void *decode_unpack(struct scratch *scratch, const ProtobufCMessageDescriptor *descriptor,
                     struct bytes reply, struct error *error)
 {
@@ -17,10 +15,7 @@ void *decode_unpack_into(struct arena *arena, const ProtobufCMessageDescriptor *
                          struct bytes reply, struct error *error)
 {
     ProtobufCAllocator allocator = arena_allocator(arena);
-    void *message = unpack_ordinary(arena, descriptor, reply);
-    if (message == NULL) {
-        message = protobuf_c_message_unpack(descriptor, &allocator, reply.len, reply.data);
-    }
+    void *message = protobuf_c_message_unpack(descriptor, &allocator, reply.len, reply.data);
     if (message == NULL) {
         error_set(error, "the reply of %zu bytes is not a valid %s", reply.len, descriptor->name);
     }
