@@ -8,8 +8,9 @@
 
 #define COMMANDS_FIELD 1 /* of ExecuteRequest */
 
-/* Returns true if the request reports something that has already happened. */
-static bool is_report(const ProtobufCMessageDescriptor *type, struct bytes request)
+/* Returns the policy that the request's fields demand, or `policy` if none does. */
+static enum rpc_call_policy policy_of_fields(const ProtobufCMessageDescriptor *type,
+                                             struct bytes request, enum rpc_call_policy policy)
 {
     struct wire_record record = {0};
     while (wire_take_record(&request, &record)) {
@@ -18,10 +19,13 @@ static bool is_report(const ProtobufCMessageDescriptor *type, struct bytes reque
         const char *name = field != NULL ? field->name : "";
         if (strcmp(name, "occurred_at") == 0 || strcmp(name, "as_of") == 0 ||
             (strcmp(name, "force") == 0 && record.value != 0)) {
-            return true;
+            return RPC_POLICY_ESSENTIAL;
+        }
+        if (strcmp(name, "confirm") == 0 && record.value != 0) { /* a payment */
+            policy = RPC_POLICY_NONE;
         }
     }
-    return false;
+    return policy;
 }
 
 static enum rpc_call_policy policy_of_command(uint32_t kind, struct bytes request)
@@ -31,13 +35,13 @@ static enum rpc_call_policy policy_of_command(uint32_t kind, struct bytes reques
     if (member == NULL || member->type != PROTOBUF_C_TYPE_MESSAGE) {
         return RPC_POLICY_NONE;
     }
-    if (is_report(member->descriptor, request)) {
-        return RPC_POLICY_ESSENTIAL;
-    }
+    enum rpc_call_policy policy = RPC_POLICY_NONE;
     if (kind == LEDGER_RESERVE || kind == LEDGER_DEDUCT_NOW) {
-        return RPC_POLICY_SHEDDABLE;
+        policy = RPC_POLICY_SHEDDABLE;
+    } else if (kind == LEDGER_SET_STOCK) {
+        policy = RPC_POLICY_DROPPABLE;
     }
-    return kind == LEDGER_SET_STOCK ? RPC_POLICY_DROPPABLE : RPC_POLICY_NONE;
+    return policy_of_fields(member->descriptor, request, policy);
 }
 
 static enum rpc_call_policy policy_of_batch(struct bytes request)
@@ -68,5 +72,6 @@ static bool contains(struct bytes text, const char *part)
 /* An escape sequence could hide the name of a field. */
 bool command_policy_is_sheddable_json(struct bytes json)
 {
-    return !contains(json, "force") && !contains(json, "occurred") && !contains(json, "\\u");
+    return !contains(json, "force") && !contains(json, "occurred") && !contains(json, "confirm") &&
+           !contains(json, "\\u");
 }

@@ -54,6 +54,9 @@ class NodeAPI:
     def pay(self, order):
         return request(LEDGER + "Deduct", {"order_id": order})
 
+    def paid_orders(self, name, sku):
+        return [request(LEDGER + "Reserve", self.order(f"{name}-{i}", sku, confirm=True)) for i in range(3)]
+
     def release(self, order):
         return request(LEDGER + "Release", {"order_id": order})
 
@@ -88,6 +91,9 @@ class GatewayAPI:
 
     def pay(self, order):
         return request("/inventory.InventoryService/ConfirmInventoryReduce", {"lock_key": order})
+
+    def paid_orders(self, name, sku):
+        return []  # a gateway cannot reserve and confirm in one call
 
     def release(self, order):
         return request("/inventory/release", {"order_id": order})

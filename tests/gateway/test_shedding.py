@@ -90,6 +90,7 @@ class AtLeader(http_callers.TestCase):
                 self.api.release(f"unpaid-{i}"),
                 *self.api.report_orders(f"till{i}", "2"),
             ]
+            requests += self.api.paid_orders(f"confirmed{i}", "2")
             statuses += await asyncio.gather(*(self.buyers.call(data, 30) for data in requests))
         job = self.orders(5, "job", "2", {"Connect-Timeout-Ms": "30000"})
         return statuses + await self.buyers.offer(job, CAPACITY, timeout=30)
