@@ -12,6 +12,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
+#include "access/caller.h"
 #include "base/limits.h"
 #include "daemon/log.h"
 #include "reader_process.h"
@@ -127,7 +128,10 @@ void table_service_begin(void *context, struct rpc_call *call, struct bytes mess
 {
     struct table_service *service = context;
     struct error error;
-    size_t slot = 0;
+    const struct caller *caller = rpc_call_caller(call); /* NULL if access control is off */
+    /* Callers who cannot import share the last slot, so that they cannot block imports. */
+    size_t first_slot = caller == NULL || caller_may(caller, NEED_STOCK) ? 0 : TABLE_UPLOADS - 1;
+    size_t slot = first_slot;
     (void)message; /* empty in a client stream */
     while (slot < TABLE_UPLOADS && service->uploads[slot] != NULL) {
         slot++;
@@ -135,8 +139,8 @@ void table_service_begin(void *context, struct rpc_call *call, struct bytes mess
     if (slot == TABLE_UPLOADS) {
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
-                      "this node is already reading %d files; try again in a moment",
-                      TABLE_UPLOADS);
+                      "this node is already reading %zu %s; try again in a moment",
+                      slot - first_slot, first_slot == 0 ? "files" : "file");
         return;
     }
     struct upload *upload = memory_zalloc(sizeof *upload);

@@ -315,12 +315,12 @@ class Roles(AccessCase):
     def prepare(cls, node: Any) -> None:
         cls.program = node.program = install_with_scripted_reader()
 
-    def upload(self, name: str, grant: Grant | None) -> Upload:
+    def upload(self, name: str, grant: Grant | None, script: bytes = b"print(json.dumps('read'))") -> Upload:
         headers = {}
         if grant is not None:
             self.set_user(name, grant)
             headers["Authorization"] = f"Bearer {self.add_token(name)}"
-        return Upload(self.cluster.nodes[0].client_address, b"print(json.dumps('read'))", headers)
+        return Upload(self.cluster.nodes[0].client_address, script, headers)
 
     def test_only_the_roles_read_and_stock_may_upload(self) -> None:
         for name, grant, code in (
@@ -332,6 +332,13 @@ class Roles(AccessCase):
         self.assertEqual(started_readers(self.program), set())
         self.assertEqual(self.upload("keeper", Grant(role=Grant.STOCK, warehouse=2)).send().result(), "read")
         self.assertEqual(self.upload("reader", Grant(role=Grant.READ, warehouse=2)).send().result(), "read")
+        # Readers cannot take the slot that an import needs.
+        before = started_readers(self.program)
+        self.addCleanup(self.upload("slow", Grant(role=Grant.READ), HANG).send().connection.close)
+        wait_until(lambda: started_readers(self.program) - before, "the reader has started")
+        with self.assertRaisesRegex(UploadError, "resource_exhausted: this node is already reading 1 file"):
+            self.upload("second", Grant(role=Grant.READ)).result()
+        self.assertEqual(self.upload("importer", Grant(role=Grant.STOCK)).send().result(), "read")
 
 
 if __name__ == "__main__":
