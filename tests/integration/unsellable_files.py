@@ -22,6 +22,7 @@ FILES = [
     File("sku,on_hand,expiry_date\nX,10,2020-01-31\nOK,7,2099-01-31\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,MHD\nX,10,15.03.20\nOK,7,\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,Product use by\nX,10,2000-01-31\nOK,7,\n", EXPIRED, ZERO, 0),
+    File("sku,on_hand,Date to use by\nX,10,2020-01-31\nOK,7,\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,Best before\nX,10,01/02/2020\nOK,7,01/02/2099\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,batch,expiry\nX,10,,2020-01-31 08:00\nOK,7,,\n", EXPIRED, ZERO, 0),
     File("sku,on_hand,status\nX,10,On hold\nOK,7,active\n", BLOCKED, ZERO, 0),

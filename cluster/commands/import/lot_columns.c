@@ -26,21 +26,25 @@
 /* Patterns for the usual words for expiry. They only cause a warning or a stop: as aliases, they
  * would change how existing files are read. Only ASCII letters are folded to lower case. Spaces are
  * removed, so "Warehouse By" ends in "useby". */
-static const char *const expiry_words[] = {
-    "*expir*",      "exp",           "expdate",       "expdt",
-    "*bestbefore*", "useby*",        "*[!o]useby*",   "bbd",
-    "*validade*",   "*vencimento*",  "*vencimiento*", "*caducidad*",
-    "*peremption*", "*péremption*",  "*pÉremption*",  "dlc",
-    "dluo",         "ddm",           "*scadenza*",    "mhd",
-    "*haltbar*",    "*verfall*",     "*ablaufdat*",   "tht",
-    "*houdbaar*",   "*vervaldat*",   "*ważno*",       "*wazno*",
-    "skt",          "*sonkullanma*", "*kadaluarsa*",  "*kedaluwarsa*",
-    "hsd",          "*hạnsửdụng*",   "*годн*",        "*Годн*",
-    "*ГОДН*",       "*有效期*",      "*效期*",        "*到期*",
-    "*过期*",       "*過期*",        "*失效*",        "*保质期*",
-    "*賞味期限*",   "*消費期限*",    "*使用期限*",    "*有効期限*",
-    "*유통기한*",   "*소비기한*",    "*유효기*",      "*หมดอายุ*",
-    "*الصلاحية*",   "*الانتهاء*",    "*समाप्ति*",      NULL};
+static const char *const expiry_words[] = {"*expir*",       "exp",          "expdate",
+                                           "expdt",         "*bestbefore*", "useby*",
+                                           "*[!o]useby*",   "*[!h]ouseby*", "bbd",
+                                           "*validade*",    "*vencimento*", "*vencimiento*",
+                                           "*caducidad*",   "*peremption*", "*péremption*",
+                                           "*pÉremption*",  "dlc",          "dluo",
+                                           "ddm",           "*scadenza*",   "mhd",
+                                           "*haltbar*",     "*verfall*",    "*ablaufdat*",
+                                           "tht",           "*houdbaar*",   "*vervaldat*",
+                                           "*ważno*",       "*wazno*",      "skt",
+                                           "*sonkullanma*", "*kadaluarsa*", "*kedaluwarsa*",
+                                           "hsd",           "*hạnsửdụng*",  "*годн*",
+                                           "*Годн*",        "*ГОДН*",       "*有效期*",
+                                           "*效期*",        "*到期*",       "*过期*",
+                                           "*過期*",        "*失效*",       "*保质期*",
+                                           "*賞味期限*",    "*消費期限*",   "*使用期限*",
+                                           "*有効期限*",    "*유통기한*",   "*소비기한*",
+                                           "*유효기*",      "*หมดอายุ*",     "*الصلاحية*",
+                                           "*الانتهاء*",    "*समाप्ति*",     NULL};
 
 bool lot_columns_is_expiry_heading(struct bytes heading)
 {
