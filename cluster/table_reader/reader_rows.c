@@ -173,6 +173,7 @@ static void write_exported(struct json *json, const struct exported_level *expor
 {
     static const char *const faults[] = {[EXPORTED_OTHER_LOT] = "copied",
                                          [EXPORTED_OTHER_LEVEL] = "copied",
+                                         [EXPORTED_DISPLACED] = "displaced",
                                          [EXPORTED_ALTERED_SKU] = "alteredSku",
                                          [EXPORTED_DAMAGED] = "damaged"};
     json_key(json, "exported");

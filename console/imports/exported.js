@@ -15,6 +15,7 @@ const MARKS = /** @type {const} */ (["damaged", "inspection"]);
 const OUTDATED = "the edited value has changed since the export";
 const FAULTS = {
   copied: "the row was exported for another stock level or lot",
+  displaced: "the row's cell in the column “exported” is in another row",
   alteredSku: "the SKU differs from the exported one, and a spreadsheet may have changed it (see More options)",
   damaged: "the cell in the column “exported” is damaged",
 };
@@ -160,7 +161,7 @@ export function mergeEdits(pair) {
   const { line, sku, warehouse, exported } = row;
   /** @type {LevelRow} */
   const edits = { line, sku, warehouse, policy: {} };
-  if (exported?.fault && (stock || exported.fault !== "copied")) {
+  if (exported?.fault && (stock || !["copied", "displaced"].includes(exported.fault))) {
     return { pair: { row: edits, stock }, problems: [FAULTS[exported.fault]] };
   }
   if (!exported || !stock) {

@@ -29,7 +29,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {boolean} isComplete the file still has the rows of all its lots
  * @property {boolean} hasEditedMarks
  * @property {boolean} hasOtherEdits of the shortfall or the policies for lots
- * @property {'copied' | 'alteredSku' | 'damaged'} [fault] why no value is known; only a feed has the last two
+ * @property {'copied' | 'displaced' | 'alteredSku' | 'damaged'} [fault] why no value is known; only a feed has the last two
  */
 
 /**

@@ -20,6 +20,7 @@ enum __attribute__((packed)) exported_fault {
     EXPORTED_INTACT,
     EXPORTED_OTHER_LOT,   /* all its rows were exported for other lots */
     EXPORTED_OTHER_LEVEL, /* a row was exported for another stock level */
+    EXPORTED_DISPLACED,   /* it has no cell, and another row has its cell */
     /* These two stop a stock list. A feed refuses the stock level, even if it does not exist. */
     EXPORTED_ALTERED_SKU,
     EXPORTED_DAMAGED,

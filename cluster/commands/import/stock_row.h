@@ -57,9 +57,12 @@ struct stock_row {
     bool is_partly_expired : 1;
     bool is_refused : 1; /* the row is refused without being sent */
     bool is_merged : 1;  /* edits_merge has reduced the row to its edits */
-    bool is_seed : 1; /* an export's row may only create its level, which the lookup did not find */
-    bool is_observed : 1;     /* the ledger already has an observation with this feed row's time */
-    bool has_listed_edit : 1; /* edits_merge has refused one of them */
+    /* True if an export's row is applied whole, because its level is missing or is_created. In a
+     * list that is not a feed, it may then only create the level. */
+    bool is_seed : 1;
+    bool has_foreign_cell : 1; /* its cell in the column exported is neither empty nor ours */
+    bool is_observed : 1;      /* the ledger already has an observation with this feed row's time */
+    bool has_listed_edit : 1;  /* edits_merge has refused one of them */
     /* True if --marks applies the value to an existing stock level. */
     bool states_damaged : 1;
     bool states_inspection : 1;

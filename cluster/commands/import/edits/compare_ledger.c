@@ -23,10 +23,11 @@ struct comparison {
 
 /* ---- an export that seeds another ledger ---- */
 
-static bool is_from_other_ledger(const struct exported_level *exported, const hf_v1_stock *stock)
+/* Returns whether the row may have created the stock level, because it was not exported from it. */
+static bool may_be_seeded(const struct exported_level *exported, const hf_v1_stock *stock)
 {
-    return exported != NULL && exported->fault == EXPORTED_INTACT &&
-           exported->created_at_ms != stock->created_at_ms;
+    return exported != NULL && exported->fault < EXPORTED_ALTERED_SKU &&
+           (exported->fault != EXPORTED_INTACT || exported->created_at_ms != stock->created_at_ms);
 }
 
 static struct hash128 make_probe(void *user, struct attempt attempt, hf_request *request)
@@ -59,8 +60,7 @@ static bool find_seeded_levels(struct comparison *run, size_t first, const hf_st
     for (size_t i = 0; i < levels->count && !run->list->is_feed; i++) {
         const struct stock_row *row = stock_list_row(run->list, first + i);
         if (levels->items[i].verdict == HF_OK &&
-            is_from_other_ledger(stock_list_exported(run->list, row),
-                                 hf_stock_message_at(levels, i))) {
+            may_be_seeded(stock_list_exported(run->list, row), hf_stock_message_at(levels, i))) {
             run->probed[sending.count++] = first + i;
         }
     }
@@ -95,10 +95,13 @@ static const char *describe_fault(enum exported_fault fault)
     if (fault == EXPORTED_DAMAGED) {
         return "has a damaged cell in the column exported; copy it from the original export";
     }
+    if (fault == EXPORTED_DISPLACED) {
+        return "exists, but its cell in the column exported is in another row; if only some "
+               "columns were sorted, export again; to overwrite it, empty that cell too";
+    }
     return "exists, but its row was exported for another stock level or lot; if only some columns "
            "were sorted, export again; to overwrite it, empty its cells in the columns exported "
-           "and "
-           "version";
+           "and version";
 }
 
 /* `stock` is NULL if the stock level does not exist. */
@@ -122,7 +125,7 @@ static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *
                              describe_fault(exported->fault));
         return true;
     }
-    if (is_from_other_ledger(exported, stock) && row->on_hand == exported->on_hand &&
+    if (exported->created_at_ms != stock->created_at_ms && row->on_hand == exported->on_hand &&
         row->on_hand != stock->on_hand) {
         noted_rows_add_line(&run->foreign, row->line);
     }

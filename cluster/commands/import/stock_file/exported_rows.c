@@ -4,9 +4,11 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <strings.h>
 
 #define SHOWN_SKU_BYTES 60
+#define DAMAGED_CELL    "is damaged; copy the cell from the original export, or empty it in a new row"
 /* A spreadsheet may show as few as three digits of a number with an exponent. */
 #define EXPONENT_ERROR 0.01
 
@@ -78,19 +80,26 @@ static bool restore_sku(struct stock_reader *reader, struct bytes *sku, struct e
     return true;
 }
 
+/* The start of the cell may be damaged, even in every row. */
+static bool resembles_exported(struct bytes text)
+{
+    const struct bytes key = BYTES_LITERAL("&warehouse=");
+    return cell_is_exported(text) ||
+           (text.len > 0 && memmem(text.data, text.len, key.data, key.len) != NULL);
+}
+
 bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, struct error *error)
 {
     const struct table_file *file = reader->file;
     struct bytes text = table_file_text(file, STOCK_EXPORTED);
     bool is_valid = table_file_id(file, STOCK_SKU, sku, error);
-    reader->is_exported_row = cell_is_exported(text);
+    reader->is_exported_row = resembles_exported(text);
     if (!reader->is_exported_row) {
         return is_valid;
     }
     bool is_intact = exported_cell_parse(text, &reader->exported_texts, &reader->exported);
     if (!is_intact && !reader->list->is_feed) {
-        return table_file_refuse(file, STOCK_EXPORTED, error,
-                                 "is damaged; copy the cell from the original export");
+        return table_file_refuse(file, STOCK_EXPORTED, error, DAMAGED_CELL);
     }
     reader->exported_fault = is_intact ? EXPORTED_INTACT : EXPORTED_DAMAGED;
     struct bytes original = reader->exported.sku;
@@ -145,12 +154,41 @@ static bool take_lot(const struct stock_reader *reader, const struct stock_row *
     return true;
 }
 
+/* Records that the current row has reader->exported, although it is not that stock level's row. */
+static void note_stray_cell(struct stock_reader *reader)
+{
+    /* If the file has no warehouses, the console chooses one only after reading it. */
+    bool has_warehouses = locations_are_stated(reader->import->locations);
+    stock_keys_add(&reader->stray_cells, reader->exported.sku,
+                   has_warehouses ? (uint32_t)reader->exported.warehouse : 0);
+}
+
+void exported_rows_skip(struct stock_reader *reader)
+{
+    struct bytes text = table_file_text(reader->file, STOCK_EXPORTED);
+    if (cell_is_exported(text) &&
+        exported_cell_parse(text, &reader->exported_texts, &reader->exported)) {
+        note_stray_cell(reader);
+    }
+}
+
+static void set_exported(struct stock_list *list, struct stock_row *row,
+                         const struct exported_level *level)
+{
+    buffer_append(&list->exported, level, sizeof *level);
+    row->exported = (uint32_t)(list->exported.len / sizeof *level);
+}
+
 void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
                         struct stock_row *row)
 {
     const struct exported_cell *cell = &reader->exported;
     struct stock_list *list = reader->list;
     if (!reader->is_exported_row) {
+        row->has_foreign_cell = table_file_text(reader->file, STOCK_EXPORTED).len > 0;
+        if (row->has_foreign_cell && reader->foreign_cell_line == 0) {
+            reader->foreign_cell_line = row->line;
+        }
         return;
     }
     struct exported_level level = {
@@ -180,6 +218,7 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
     if (fault == EXPORTED_INTACT &&
         (!bytes_equal(sku, cell->sku) || (warehouse != 0 ? warehouse : 1) != cell->warehouse)) {
         fault = EXPORTED_OTHER_LEVEL;
+        note_stray_cell(reader);
     }
     if (fault != EXPORTED_INTACT) {
         level = (struct exported_level){.fault = fault};
@@ -188,8 +227,31 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
     } else if (!list->is_feed && table_file_text(reader->file, STOCK_RETIRED).len == 0) {
         row->retired = level.retired; /* the console's exports have no such column */
     }
-    buffer_append(&list->exported, &level, sizeof level);
-    row->exported = (uint32_t)(list->exported.len / sizeof level);
+    set_exported(list, row, &level);
+}
+
+void exported_rows_finish(struct stock_reader *reader)
+{
+    struct stock_list *list = reader->list;
+    /* In a file without any of our cells, the column is another system's. */
+    bool has_damage = reader->foreign_cell_line != 0 && list->exported.len > 0;
+    if (has_damage && !list->is_feed) {
+        import_add_error(reader->import, reader->line_errors, reader->foreign_cell_line,
+                         "the cell in the column exported " DAMAGED_CELL);
+        return;
+    }
+    bool has_faults = has_damage || reader->stray_cells.count > 0;
+    for (size_t i = 0; has_faults && i < stock_list_count(list); i++) {
+        struct stock_row *row = stock_list_row(list, i);
+        hf_stock_key key = stock_list_key(list, i);
+        uint32_t number;
+        if (has_damage && row->has_foreign_cell) {
+            set_exported(list, row, &(struct exported_level){.fault = EXPORTED_DAMAGED});
+        } else if (row->exported == 0 &&
+                   stock_keys_find(&reader->stray_cells, key.sku, key.warehouse, &number)) {
+            set_exported(list, row, &(struct exported_level){.fault = EXPORTED_DISPLACED});
+        }
+    }
 }
 
 /* Only one row of a stock level has a value other than 0. */
@@ -203,6 +265,7 @@ void exported_rows_merge(const struct stock_list *list, struct stock_row *sum,
 {
     struct exported_level *merged = stock_list_exported(list, sum);
     const struct exported_level *added = stock_list_exported(list, row);
+    sum->has_foreign_cell = sum->has_foreign_cell || row->has_foreign_cell;
     /* A row that was copied from another lot of the stock level adds a lot. Any other fault applies
      * to the whole stock level. */
     if (added == NULL || (added->fault == EXPORTED_OTHER_LOT && merged != NULL)) {

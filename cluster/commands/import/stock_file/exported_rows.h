@@ -20,6 +20,13 @@ bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, stru
 void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
                         struct stock_row *row);
 
+/* Call it instead for a row that is skipped, whose cell may belong to another row. */
+void exported_rows_skip(struct stock_reader *reader);
+
+/* Finds the faults that only the whole file shows: a stock level whose cell is in another row, and
+ * a cell that is damaged beyond recognition. The latter is an error unless the list is a feed. */
+void exported_rows_finish(struct stock_reader *reader);
+
 /* Notes whether the current row's lot, which has this number, was exported as recalled. */
 void exported_rows_take_recall(const struct stock_reader *reader, uint32_t lot);
 

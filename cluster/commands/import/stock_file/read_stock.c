@@ -511,6 +511,7 @@ static bool skip_row(struct stock_reader *reader, struct noted_rows *reason, str
 {
     noted_rows_add(reason, reader->file);
     reader->list->left_out++;
+    exported_rows_skip(reader);
     return remember_skipped(reader, error) &&
            (reason == &reader->deleted ||
             lot_rows_skip(&reader->list->lots, reader->import, reader->file, error));
@@ -561,6 +562,7 @@ static bool take_skipped_row(void *user, const struct table_file *file, struct e
     if (import_zeroing_option(reader->import) != NULL) {
         remember_sku(reader);
     }
+    exported_rows_skip(reader);
     return remember_skipped(reader, error) &&
            lot_rows_skip(&reader->list->lots, reader->import, file, error);
 }
@@ -703,6 +705,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         lot_rows_end(&list->lots);
         if (line_errors->count == 0) {
             stock_totals_finish(&reader);
+            exported_rows_finish(&reader);
         }
     }
     if (line_errors->count > 0) {
@@ -713,6 +716,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
     }
     held_units_free(&held);
     buffer_free(&reader.exported_texts);
+    id_table_free(&reader.stray_cells);
     unsellable_free(&reader.unsellable);
     free(reader.locations);
     return line_errors->count == 0;
