@@ -7,6 +7,7 @@ import re
 
 import harness
 from edited_exports import Shop
+from holdfast.v1 import ledger_pb2
 from import_case import DONE, REFUSED, FeedCase
 from read_relay import ReadRelay
 from test_mode import FULL
@@ -186,6 +187,33 @@ class Edits(FeedCase):
         self.assertEqual(self.apply(content, "--complete", status=REFUSED), {"unchanged": 1, "refused": 2})
         self.assertEqual(self.levels(), {"00417": 36, "MUG": 36, "POT": 25})
 
+    def test_a_level_whose_cell_is_in_another_row(self):
+        export = edited(self.export(), {}, version="")
+        self.holdfast("order", "sell", "a", "POT=4")
+        (pot,) = edited(export, {"sku": "POT"}, exported="").splitlines(keepends=True)[3:]
+        for cells, options in (
+            ({"sku": "NEW"}, ["--overwrite"]),
+            ({"sku": "OAR"}, ["--as-of", "now"]),
+            ({"sku": "PAD", "on_hand": ""}, ["--as-of", "now", "--skip-empty"]),
+        ):
+            messages = self.load(edited(export, {"sku": "POT"}, **cells) + pot, *options, status=REFUSED)
+            self.assertIn("POT exists, but its cell in the column exported is in another row", messages)
+        self.assertEqual(self.levels(), {"00417": 36, "MUG": 40, "NEW": 30, "OAR": 30, "POT": 26})
+
+    def test_rows_with_an_empty_cell_are_applied(self):
+        export = edited(self.export(), {"sku": "POT"}, exported="", version="", on_hand=31)
+        added = edited(export, {"sku": "POT"}, sku="NEW").splitlines(keepends=True)[3]
+        self.load(export + added, "--overwrite")
+        self.assertEqual(self.levels(), {"00417": 36, "MUG": 40, "NEW": 31, "POT": 31})
+
+    def test_a_cell_whose_start_is_damaged(self):
+        export = self.export()
+        self.holdfast("order", "sell", "a", "00417=4")
+        for content in (edited(export, {"sku": "00417"}, exported="#NAME?"), export.replace(",sku=", ",ku=")):
+            self.assert_stops(content, "is damaged", "--overwrite")
+            self.assertIn("00417 has a damaged cell", self.load(content, "--as-of", "now", status=REFUSED))
+        self.assertEqual(self.levels()["00417"], 32)
+
     def test_a_copied_row_with_a_time_creates(self):
         self.assertEqual(self.apply(edited(self.export(), {"sku": "MUG"}, sku="JUG")), {"created": 1, "unchanged": 2})
         self.assertEqual(self.levels()["JUG"], 40)
@@ -284,6 +312,14 @@ class Edits(FeedCase):
         self.load(export)
         self.assertEqual(self.levels("available")["MUG"], 10)
 
+    def test_an_import_into_another_warehouse_is_resumed(self):
+        self.stock("mark", "MUG", 30, "--as", "damaged")
+        export = self.export()
+        self.load(export, "--location", "1=2", "--ignore", "damaged")
+        self.assertEqual(self.levels("available")["MUG@2"], 40)
+        self.load(export, "--location", "1=2")
+        self.assertEqual(self.levels("available")["MUG@2"], 10)
+
     def test_an_unedited_recall_is_not_repeated(self):
         self.load(MILK)
         self.holdfast("lot", "block", "MILK", "L1")
@@ -329,7 +365,8 @@ class Races(FeedCase):
         return edited(export, {"sku": "MUG", "lot": cells.pop("lot")} if "lot" in cells else {"sku": "MUG"}, **cells)
 
     def race(self, content, command, *options, status=REFUSED):
-        self.relay.after_read.append(lambda: self.holdfast(*command.split()))
+        if command:
+            self.relay.after_read.append(lambda: self.holdfast(*command.split()))
         run = harness.holdfast("import", self.write(content), "--overwrite", *options, endpoints=self.relay.address)
         self.assertEqual((run.returncode, self.relay.after_read), (status, []), run.stderr)
         self.assertEqual("has changed during the import" in run.stderr, status == REFUSED, run.stderr)
@@ -350,6 +387,14 @@ class Races(FeedCase):
         mug = self.race(content, "stock retire MUG")
         self.assertEqual((mug["on_hand"], mug["retired"]), (40, True))
         self.assertIn("is retired", self.load(content, "--overwrite", status=REFUSED))
+
+    def test_a_retirement_in_the_log_entry_of_a_refusal(self):
+        self.relay.around_execute = [
+            ledger_pb2.Command(set_policy={"request_id": "a", "sku": "MUG", "low_stock_threshold": 3}),
+            ledger_pb2.Command(retire_sku={"request_id": "b", "sku": "MUG"}),
+        ]
+        mug = self.race(self.edit(on_hand=50), None)
+        self.assertEqual((mug["on_hand"], mug["retired"]), (40, True))
 
     def test_a_policy(self):
         mug = self.race(self.edit(on_hand=50, safety_stock=2), "stock policy MUG --safety-stock 9")

@@ -70,8 +70,9 @@ static bool has_same_policies(const struct basis *basis, struct import_policy ed
 }
 
 bool basis_renew(struct basis *basis, const struct stock_list *list, const struct stock_row *row,
-                 hf_command_kind kind, const hf_v1_stock *stock)
+                 hf_command_kind kind, const hf_v1_command_result *refusal)
 {
+    const hf_v1_stock *stock = refusal->stock;
     bool is_same = kind == HF_SET_POLICY
                        ? has_same_policies(basis, row->policy, stock)
                        : has_same_quantities(basis, row, list->lots.columns.is_by_lot, stock);
@@ -79,6 +80,10 @@ bool basis_renew(struct basis *basis, const struct stock_list *list, const struc
         return false;
     }
     basis->renewals++;
-    basis->last_index = stock->last_index;
+    /* Later commands of the refusal's log entry would change the stock level under the same index.
+     * In that case the outdated index is sent again, and the next refusal serves as a read. */
+    if (!refusal->replayed && stock->last_index < refusal->log_index) {
+        basis->last_index = stock->last_index;
+    }
     return true;
 }

@@ -25,9 +25,9 @@ struct basis *basis_find(const struct stock_list *list, const struct stock_row *
 
 void basis_expect(const struct basis *basis, hf_request *request);
 
-/* Takes the last_index of `stock`, if the values that the command replaces are still the same.
- * Returns false if they are not, or if the stock level has changed too often. */
+/* Prepares to send a refused command again, if the values that it replaces are still the same in
+ * refusal->stock. Returns false if they are not, or if the stock level has changed too often. */
 bool basis_renew(struct basis *basis, const struct stock_list *list, const struct stock_row *row,
-                 hf_command_kind kind, const hf_v1_stock *stock);
+                 hf_command_kind kind, const hf_v1_command_result *refusal);
 
 #endif

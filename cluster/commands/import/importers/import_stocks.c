@@ -358,8 +358,7 @@ static bool handle_changed_basis(struct stocks_import *run, struct attempt attem
 {
     const struct stock_row *row = stock_list_row(&run->list, attempt.item);
     hf_command_kind kind = next_command(run, attempt.item);
-    if (attempt.reply->stock != NULL &&
-        basis_renew(basis, &run->list, row, kind, attempt.reply->stock)) {
+    if (attempt.reply->stock != NULL && basis_renew(basis, &run->list, row, kind, attempt.reply)) {
         return false;
     }
     edits_note_concurrent_change(LEVEL(run, &run->refused, attempt.item));
@@ -656,7 +655,9 @@ static bool check_ledger_version(struct stocks_import *run)
             first_with_policy = row;
         }
     }
-    ledger_rules_read_version(&run->rules, run->import->cli);
+    /* A node that lags behind an upgrade must not disable the precondition of a basis. */
+    run->rules.version = import_ledger_version(
+        run->import->cli, run->list.bases.len > 0 ? BASIS_LEDGER_VERSION : IMPORT_SIGNED_VERSION);
     unsigned version = run->rules.version;
     import_id_make(run->import, run->list.content, run->id_text);
     /* Version 0 means that no node reported one. The ledger is then assumed to be up to date. */
