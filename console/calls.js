@@ -176,7 +176,7 @@ export function identify(signal) {
 
 /* ---- commands ---- */
 
-/** One command of the ledger, without its request id. @typedef {{method: string, request: Record<string, unknown>}} Step */
+/** One command of the ledger, without its request id. @typedef {{method: string, request: Record<string, unknown>, basis?: Record<string, unknown>}} Step */
 
 /**
  * One call that changes the ledger. All attempts send the same request ids.
@@ -188,6 +188,8 @@ export function identify(signal) {
  * @property {boolean} sent from now on each attempt says `resent`
  * @property {boolean} inDoubt an attempt may have been executed
  * @property {boolean} [isPartial] it continues work that the ledger does in parts, and earlier parts were applied
+ * @property {(Step['basis'] | null)[]} [bases] of its independent steps, for imports/basis.js
+ * @property {Command} [origin] the command that it completes, which is kept for a retry in its place
  * @property {string} [draft] the name of the draft whose entries it carries
  * @property {Step} [rest] the UndoImport that continues an approved undo
  * @property {CommandResult['failedLines']} [warnings] of the earlier parts
@@ -219,11 +221,12 @@ export function newCommand(steps, independent, words, now) {
   const commands = steps.map(({ method, request }, i) => ({
     [method[0].toLowerCase() + method.slice(1)]: independent ? { ...request, requestId: `${id}-${i}`, requestedAt } : request,
   }));
-  return { ...command, method: 'Execute', request: independent ? { commands } : { commands, atomic: true, requestId: id, requestedAt } };
+  const bases = steps.some(({ basis }) => basis) ? steps.map(({ basis }) => basis) : undefined;
+  return { ...command, bases, method: 'Execute', request: independent ? { commands } : { commands, atomic: true, requestId: id, requestedAt } };
 }
 
 /** @param {Command} command @param {CommandResult[]} results of a batch @returns {Outcome} */
-function outcomeOf(command, results) {
+export function outcomeOf(command, results) {
   const last = results[results.length - 1];
   const refused = results.filter(({ verdict }) => verdict !== 'OK' && verdict !== 'BATCH_REFUSED');
   if (command.request.atomic) {
@@ -318,7 +321,7 @@ function others(command) {
 /** A command that could not be retried after a reload is not sent. @param {Command} command */
 function keep(command) {
   try {
-    sessionStorage.setItem(KEPT, JSON.stringify([...others(command), command].slice(-KEPT_MOST)));
+    sessionStorage.setItem(KEPT, JSON.stringify([...others(command), command.origin ?? command].slice(-KEPT_MOST)));
   } catch {
     throw new CallError('failed_precondition', 'the browser has no space to store the request. Retry or dismiss the unconfirmed changes first', true);
   }

@@ -2,6 +2,7 @@
 import { href } from "../address.js";
 import { CallError, forget, send, unanswered } from "../calls.js";
 import { el, fill } from "../dom.js";
+import { sendRenewed } from "../imports/basis.js";
 import { tell, warn } from "../notices.js";
 import { Draft, drafts } from "../scanning/draft.js";
 import { assumedLotsText, noteOf, warningsOf } from "../warnings.js";
@@ -77,8 +78,8 @@ export function endSending(command, isApplied) {
 
 /** @param {Plan | undefined} plan @param {Command} command @param {(error: CallError) => void} onWait */
 export async function sendPlanned(plan, command, onWait) {
-  const reply = await send(command, onWait);
-  return plan?.followUp?.(command, reply, onWait) ?? plan?.outcomeOf?.(reply) ?? reply;
+  const reply = await sendRenewed(command, await send(command, onWait), onWait);
+  return plan?.outcomeOf?.(reply) ?? reply;
 }
 
 /** @param {Outcome} outcome */

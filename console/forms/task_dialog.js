@@ -56,8 +56,6 @@ import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
  * @property {(string | false)[]} [cautions] consequences that the changes do not show
  * @property {() => void} [onSend] called before each attempt by the user
  * @property {() => void} [onUnchanged] called after an attempt that was refused
- * @property {(command: Command, outcome: Outcome, onWait: (error: CallError) => void) => Promise<Outcome>} [followUp]
- *   sends further commands that depend on the outcome, and returns the final one
  * @property {(outcome: Outcome) => Outcome} [outcomeOf] picks the result that stands for independent steps
  * @property {(outcome: Outcome) => Child[] | Promise<Child[]>} done called on success; returns the notification
  * @property {(outcome: Outcome) => string | false} [refused] explains a refusal better than the ledger's message
@@ -388,7 +386,11 @@ class TaskDialog {
       reason: textOf(data, "reason").trim(),
       remark: textOf(data, "remark").trim(),
     };
-    const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...audit, ...request } }));
+    const steps = plan.steps.map(({ method, request, basis }) => ({
+      method,
+      request: { ...audit, ...request },
+      basis,
+    }));
     const words = `${this.task.about ?? this.task.title}: ${plan.words}`;
     const command = newCommand(steps, plan.independent ?? false, words, ledgerNow());
     command.rest = plan.rest && { method: plan.rest.method, request: { ...plan.rest.request, ...audit } };

@@ -7,7 +7,7 @@ import { shift, subject } from "../tasks/levels.js";
 import { policyDifference, policyParts } from "../tasks/policies.js";
 import { sellableWith } from "../tasks/stock.js";
 import { counted, number } from "../words.js";
-import { expectedIndex } from "./basis.js";
+import { basisOf, expectedIndex } from "./basis.js";
 import { lotChanges } from "./file_lots.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
@@ -21,7 +21,7 @@ import { lotChanges } from "./file_lots.js";
  * @property {number} [lotsIndex]
  * @property {import('../messages.d.ts').HistoryRow[]} [later] the movements after a feed's time
  */
-/** `units` is the expected change of the quantity. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line: number, units?: number, changes: Change[], basis?: import('./basis.js').Basis}} Entry */
+/** `units` is the expected change of the quantity. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line: number, units?: number, changes: Change[]}} Entry */
 /** `omission` says which values of the file are not imported. @typedef {{entries: Entry[], omission: string | false}} Entries */
 
 const MARKS = /** @type {const} */ ([
@@ -68,11 +68,12 @@ function quantityEntry(pair, onHand, common) {
     lots: row.lots.map(({ lot, quantity, expires, expiresAt }) => ({ lot, quantity, expires, expiresAt })),
   };
   const request = { sku, warehouse, onHand, ...common, ...guard, ...stated, ...lots };
-  /** @type {import('./basis.js').Basis} */
-  const basis = { stock, parts: ["version", "shortfall", "retired", ...marks.map(([part]) => part)] };
+  /** @type {(keyof import('../messages.d.ts').Stock)[]} */
+  const parts = ["version", "shortfall", "retired", ...marks.map(([part]) => part)];
   if (row.lots) {
-    basis.parts.push("observedAt");
+    parts.push("observedAt");
   }
+  const basis = "expectedLastIndex" in request ? basisOf(stock, parts) : undefined;
   return { method: "SetStock", request, sku, warehouse, line, units, changes, basis };
 }
 
@@ -97,7 +98,8 @@ export function levelEntries(pairs, common, isFeed) {
         ...fields,
         ...(!isFeed && expectedIndex(pair.stock)),
       };
-      const basis = { stock: pair.stock, parts: policyParts.map(({ part }) => part).filter((part) => part in fields) };
+      const parts = policyParts.map(({ part }) => part).filter((part) => part in fields);
+      const basis = "expectedLastIndex" in request ? basisOf(pair.stock, parts) : undefined;
       entries.push({ method: "SetPolicy", request, sku, warehouse, line, changes, basis });
     }
   }

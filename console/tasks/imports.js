@@ -5,7 +5,6 @@ import { el } from "../dom.js";
 import { field, fieldRow, hint, Slip, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
-import { sendRenewed } from "../imports/basis.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
 import { loadLaterMovements, mergeEdits } from "../imports/exported.js";
 import { loadLots, lotChanges, omittedLots, refuseNewRecalls, unitsIn, UNREAD_LOTS } from "../imports/file_lots.js";
@@ -243,7 +242,6 @@ async function planImport(form, data, onDone) {
     ],
     onSend: () =>
       rememberImport(importId, form.file.name, entries.length, !hasItems() || ofLevels.entries.length === 0),
-    followUp: (command, outcome, onWait) => sendRenewed(entries, command, outcome, onWait),
     done({ results = [] }) {
       onDone([
         ...leftoversOf(entries, results),

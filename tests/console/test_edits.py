@@ -151,6 +151,66 @@ class Edits(NewNode, Exporting):
         )
         self.assertTrue(self.levels("retired")["00417"])
 
+    def test_a_retirement_in_the_log_entry_of_a_refusal(self):
+        self.start_import("sku,on_hand\nMUG,50\n")
+        self.preview("Apply 1 change")
+        self.page.run("""{
+            const real = fetch;
+            window.fetch = async (url, options) => {
+                if (!url.endsWith('/Execute')) return real(url, options);
+                window.fetch = real;
+                const commands = [
+                    { setPolicy: { requestId: 'a', sku: 'MUG', lowStockThreshold: 3 } },
+                    ...JSON.parse(options.body).commands,
+                    { retireSku: { requestId: 'b', sku: 'MUG' } },
+                ];
+                const { results } = await (await real(url, { ...options, body: JSON.stringify({ commands }) })).json();
+                return Response.json({ results: results.slice(1, -1) });
+            };
+        }; 0""")
+        self.assertIn("1 change was not applied", self.apply())
+        self.assertEqual((self.levels()["MUG"], self.levels("retired")["MUG"]), (40, True))
+
+    def retry_after_a_lost_reply(self, is_lost):
+        """`is_lost` is a JavaScript condition on the `text` of a reply."""
+        self.start_import("sku,on_hand,safety_stock\nNEW,10,4\nMUG,50,4\n")
+        self.preview("Apply 4 changes")
+        self.holdfast("order", "reserve", "o", "MUG=1")
+        self.page.run(f"""{{
+            const real = fetch;
+            window.fetch = async (url, options) => {{
+                const reply = await real(url, options);
+                const text = url.endsWith('/Execute') && await reply.clone().text();
+                return text && {is_lost} ? new Promise(() => (window.isLost = true)) : reply;
+            }};
+        }}; 0""")
+        self.page.click("dialog .preview button.first")
+        self.page.wait("window.isLost")
+        self.page.reload()
+        self.user.press("Retry", "#notices")
+        self.user.sees(": done", "#notices")
+        available = {row["sku"]: row["available"] for row in self.rows("stock", "list", "-o", "json")}
+        self.assertEqual(available, {"00417": 36, "MUG": 45, "NEW": 6, "POT": 30})
+
+    def test_a_retry_after_a_reload_applies_the_policies(self):
+        self.retry_after_a_lost_reply("true")
+
+    def test_a_retry_recognizes_the_changes_that_were_sent_again(self):
+        self.retry_after_a_lost_reply("!text.includes('VERSION_MISMATCH')")
+
+    def test_a_displaced_cell_and_one_whose_start_is_damaged(self):
+        bolt, mug, pot = csv.DictReader(io.StringIO(self.export("For programs")))
+        self.holdfast("order", "sell", "o", "MUG=4", "POT=4")
+        rows = [bolt, mug | {"exported": "#NAME?"}, pot | {"sku": "NEW"}, pot | {"exported": ""}]
+        rows.append(pot | {"sku": "ADDED", "exported": ""})
+        content = io.StringIO()
+        csv.writer(content).writerows([bolt.keys(), *(row.values() for row in rows)])
+        self.start_import(content.getvalue())
+        self.enter_now("asOf")
+        self.preview("Apply 2 changes", "is in another row", "is damaged")
+        self.apply()
+        self.assertEqual(self.levels(), {"00417": 36, "ADDED": 30, "MUG": 36, "NEW": 30, "POT": 26})
+
     def test_a_feed_skips_rows_without_their_own_exported_values(self):
         self.holdfast("stock", "set", "PAN", 20)
         rows = list(csv.DictReader(io.StringIO(self.export("For programs"))))
