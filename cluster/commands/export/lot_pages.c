@@ -8,13 +8,12 @@
 
 #include "base/limits.h"
 
-/* Reads the page of lots->token. */
-static bool read_page(struct lot_pages *lots)
+static bool read_page(struct lot_pages *lots, const char *token)
 {
     struct cli *cli = lots->cli;
     const hf_v1_list_lot_stock_request list = {.size = sizeof list,
                                                .page_size = LIMIT_PAGE_ROWS,
-                                               .page_token = lots->token,
+                                               .page_token = token,
                                                .sku_prefix = lots->sku_prefix,
                                                .warehouse = lots->warehouse};
     hf_free(lots->page);
@@ -45,17 +44,30 @@ static bool is_beyond_page(struct lot_pages *lots, const hf_v1_stock *stock)
     return lots->at == page->count && page->next_page_token[0] != '\0';
 }
 
+/* A page can begin after the stock level, and so after others that may get lots before the page is
+ * read again. Its token is therefore kept only if a row shows that it does not. */
+static bool read_next_page(struct lot_pages *lots, const hf_v1_stock *stock)
+{
+    char *token = memory_strdup(lots->page->next_page_token);
+    const bool ok = read_page(lots, token);
+    if (ok && lots->page->count > 0 && compare_level(lots->page->items[0], stock) <= 0) {
+        free(lots->token);
+        lots->token = memory_strdup(token);
+    }
+    free(token);
+    return ok;
+}
+
 bool lot_pages_find(struct lot_pages *lots, const hf_v1_stock *stock, uint64_t min_log_index,
                     struct level_lot_rows *rows)
 {
     /* An older page is read again, because it may lack lots that the stock level has by now. */
-    if ((lots->page == NULL || lots->page->log_index < min_log_index) && !read_page(lots)) {
+    if ((lots->page == NULL || lots->page->log_index < min_log_index) &&
+        !read_page(lots, lots->token)) {
         return false;
     }
     while (is_beyond_page(lots, stock)) {
-        free(lots->token);
-        lots->token = memory_strdup(lots->page->next_page_token);
-        if (!read_page(lots)) {
+        if (!read_next_page(lots, stock)) {
             return false;
         }
     }

@@ -13,7 +13,7 @@ struct lot_pages {
     uint32_t warehouse;     /* 0 for all */
 
     hf_v1_list_lot_stock_response *page;
-    char *token; /* with which `page` was read; NULL for the first page */
+    char *token; /* from which an outdated page is read again; NULL for the first page */
     size_t at;   /* the first item that may still be needed */
 };
 
