@@ -23,11 +23,11 @@ LOST_SKU = "cold-00000"  # the first stock level, which spoil_state removes
 
 
 class MismatchCase(RepairCase, ReadErrorCase):
-    def open_shop(self, **options):
+    def open_shop(self, *flags, **options):
         """The scrubbers are off until `scrub` is called."""
         self.config = harness.WORK.new("config") / "holdfastd.conf"
         self.config.write_text("scrub-interval = 0\n")
-        flags = ("--config", self.config, "--snapshot-log-entries", 500, "--log-segment-bytes", "64KiB")
+        flags += ("--config", self.config, "--snapshot-log-entries", 500, "--log-segment-bytes", "64KiB")
         self.use(self.open_stocked(flags=flags, **options))
         return self.cluster.nodes
 
@@ -97,7 +97,7 @@ class Mismatch(MismatchCase):
         self.check_healed(load, nodes[1])
 
     def test_with_the_same_wrong_record_on_all_nodes_the_cluster_sells_and_alerts(self):
-        nodes = self.open_shop()
+        nodes = self.open_shop("--snapshot-log-bytes", "1MiB", "--held-log-bytes", "2MiB")
         self.remove_record(*nodes)
         load = self.start_load(self.cluster)
         self.scrub(*nodes)

@@ -38,8 +38,11 @@ bool repair_may_offer_state(const struct core *core)
 
 bool repair_awaits_copy(const struct core *core)
 {
-    return damage_is_in_state_files(core) ||
-           (damage_is_mismatch(core) && !core->repair.has_no_source);
+    if (!damage_is_mismatch(core)) {
+        return damage_is_in_state_files(core);
+    }
+    const struct repair_census census = repair_census_of(core);
+    return !core->repair.is_active || census.damaged < census.members;
 }
 
 bool repair_accepts_mismatch(const struct core *core)
@@ -175,7 +178,6 @@ void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repai
         repair->is_asking = false;
         repair->next_ask_ms = 0;
     }
-    repair->has_no_source = repair->has_no_source && !is_useful;
 }
 
 void repair_note_full_disk(struct core *core, uint64_t free_bytes, uint64_t missing_bytes)
@@ -243,8 +245,8 @@ static void request_next_copy(struct core *core)
     }
     /* No member is left, so the round is over. asked_id is now 0, which starts the next round. */
     if (!repair->round_had_offer) {
-        repair->has_no_source = true;
-        repair->is_last_resort = core_is_halted(core);
+        const struct repair_census census = repair_census_of(core);
+        repair->is_last_resort = core_is_halted(core) && census.mismatched > 0 && census.sound == 0;
         report_no_source(core);
     }
     repair->round_had_offer = false;
@@ -268,7 +270,6 @@ static void end_repair(struct core *core)
 {
     core->repair.is_active = false;
     core->repair.is_asking = false;
-    core->repair.has_no_source = false;
     core->repair.is_last_resort = false;
     core->damages.status.text[0] = '\0';
     core->env.warn(core->env.context, "repaired", "the state has been repaired");

@@ -48,8 +48,7 @@ struct repair {
     struct repair_peer peers[LIMIT_NODES]; /* the latest answers */
     uint64_t staged_ms;                    /* when the copy became ready to install, or 0 */
     uint64_t needed_bytes; /* free disk space that a paused repair waits for, or 0 */
-    bool has_no_source;    /* the last round had no offer, and no member has prepared one since */
-    bool is_last_resort;   /* a round had no offer while this node was halted */
+    bool is_last_resort;   /* the last round without an offer found only copies with a mismatch */
     uint64_t next_probe_ms;
 
     /* Leadership transfer. */
@@ -75,8 +74,9 @@ bool repair_receive(struct core *core, uint64_t peer_id, const struct peer_messa
 bool repair_may_offer_state(const struct core *core);
 /* Returns true if this leader has a mismatch, and a sound voter can take over. */
 bool repair_has_sound_successor(const struct core *core);
-/* Returns true if the state is damaged, unless that is a mismatch for which no member has a copy.
- * Such a node carries on like a healthy one. */
+/* Returns true if the state is damaged, unless that is a mismatch and all other members are known
+ * to be damaged too. Such a node carries on like a healthy one. Until then it holds its log, so
+ * that a sound member that is absent can catch up without a snapshot of the wrong state. */
 bool repair_awaits_copy(const struct core *core);
 /* Returns true if even a copy with a mismatch is welcome, because this node is halted and has found
  * no sound one. */

@@ -22,6 +22,14 @@ void repair_note_answer(struct core *core, uint64_t peer_id, enum repair_answer 
 bool repair_distrusts(const struct core *core, uint64_t peer_id);
 /* Returns true if the member has answered that it knows of no damage, and is not distrusted. */
 bool repair_seems_sound(const struct core *core, uint64_t peer_id);
+/* Counts the other members by what is known about them. */
+struct repair_census {
+    size_t members;
+    size_t damaged; /* including those with a mismatch */
+    size_t mismatched;
+    size_t sound;
+};
+struct repair_census repair_census_of(const struct core *core);
 /* Regularly probes the distrusted members, and the possible successors of a leader with a
  * mismatch. */
 void repair_probe_peers(struct core *core);

@@ -63,9 +63,11 @@ static bool is_candidate(const struct core *core, uint64_t id)
     struct replica_status status;
     struct error ignored;
     replica_status_get(core->replica, &status);
+    /* Wrong verdicts are worse than the pause in which this leader installs its copy. */
+    bool is_worse = core->repair.staged_ms != 0 && repair_answer_of(core, id) == REPAIR_MISMATCH;
     return fitness_may_lead(core, id, &ignored) &&
            (core_is_halted(core) ||
-            (repair_answer_of(core, id) != REPAIR_DAMAGED &&
+            (repair_answer_of(core, id) != REPAIR_DAMAGED && !is_worse &&
              (!damage_is_mismatch(core) || is_improvement(core, id)) &&
              replica_match_index(core->replica, id) + 1 >= status.first_index));
 }

@@ -53,6 +53,23 @@ bool repair_seems_sound(const struct core *core, uint64_t peer_id)
     return find_peer(core, peer_id)->reports_no_damage && !repair_distrusts(core, peer_id);
 }
 
+struct repair_census repair_census_of(const struct core *core)
+{
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    struct repair_census census = {0};
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].id != core->config.id) {
+            enum repair_answer answer = repair_answer_of(core, members[i].id);
+            census.members++;
+            census.damaged += answer == REPAIR_DAMAGED || answer == REPAIR_MISMATCH;
+            census.mismatched += answer == REPAIR_MISMATCH;
+            census.sound += repair_seems_sound(core, members[i].id);
+        }
+    }
+    return census;
+}
+
 void repair_note_answer(struct core *core, uint64_t peer_id, enum repair_answer answer,
                         bool is_probe)
 {

@@ -233,7 +233,8 @@ static void a_source_that_never_audits_itself_sends_one_copy(void **state)
         spoil(each);
     }
     assert_false(audit(id));
-    WORLD_UNTIL(world, 10000, !repair_awaits_copy(core_of(id)));
+    WORLD_UNTIL(world, 10000, strstr(damage_repair_status(core_of(id)), "wrong records") != NULL);
+    assert_false(repair_awaits_copy(core_of(id)));
     size_t warnings = world->nodes[id].warning_count;
     world_go(world, UINT64_C(20) * CHECKPOINT_ASK_MS);
     assert_int_equal(world->nodes[id].warning_count, warnings);
@@ -252,6 +253,7 @@ static void without_a_sound_member_the_cluster_carries_on(void **state)
         assert_non_null(strstr(damage_repair_status(core_of(id)), "has wrong records"));
     }
     /* The leader trims its log, and the node that needs its snapshot gets it. */
+    core_of(world_leader(world))->config.held_log_bytes = 1;
     world_stop(world, behind);
     world_write(world, (size_t)6 * SNAPSHOT_ENTRIES);
     assert_true(world_start(world, behind));
@@ -260,6 +262,51 @@ static void without_a_sound_member_the_cluster_carries_on(void **state)
     world_go(world, 30000);
     world_write(world, 5);
     assert_int_equal(core_of(behind)->term, term);
+}
+
+static void the_log_is_held_for_a_sound_member_that_is_down(void **state)
+{
+    (void)state;
+    world_stop(world, 3);
+    spoil(1);
+    spoil(2);
+    assert_false(audit(1));
+    assert_false(audit(2));
+    world_go(world, 10000);
+    world_write(world, (size_t)6 * SNAPSHOT_ENTRIES);
+    assert_true(world_start(world, 3));
+    WORLD_UNTIL(world, 30000, has_generation(1, 2) && has_generation(2, 2));
+    assert_true(has_generation(3, 1));
+    assert_true(audit(1) && audit(2));
+}
+
+static void a_leader_with_damaged_files_avoids_a_successor_with_a_mismatch(void **state)
+{
+    (void)state;
+    uint64_t id = world_leader(world);
+    uint64_t wrong = id == 1 ? 2 : 1;
+    uint64_t term = core_of(id)->term;
+    spoil(wrong);
+    assert_false(audit(wrong));
+    world->nodes[wrong].pool_is_shut = true; /* which delays its own repair */
+    damage_report(core_of(id), DAMAGE_STATE, DAMAGE_BY_SCAN, 1, "7.sst", "Corruption");
+    WORLD_UNTIL(world, 5000, world_leader(world) == 6 - id - wrong);
+    assert_int_equal(core_of(id)->term, term + 1);
+    world->drops_parts = true;
+    world->nodes[wrong].pool_is_shut = false;
+    world_go(world, 100);
+}
+
+static void a_halted_node_does_not_take_silence_for_a_lack_of_sound_members(void **state)
+{
+    (void)state;
+    struct core *core = core_of(follower(1));
+    struct error error;
+    world->drops_parts = true;
+    error_refuse(&error, ERROR_DAMAGED, "Corruption");
+    damage_or_fail(core, DAMAGE_BY_USE, &error);
+    WORLD_UNTIL(world, 20000, strstr(damage_repair_status(core), "does not respond") != NULL);
+    assert_false(repair_accepts_mismatch(core));
 }
 
 static void a_halted_node_takes_a_wrong_copy_if_there_is_no_other(void **state)
@@ -384,6 +431,9 @@ int main(void)
         TEST(a_wrong_copy_is_discarded_for_a_sound_one, on_disk),
         TEST(a_source_that_never_audits_itself_sends_one_copy, in_memory),
         TEST(without_a_sound_member_the_cluster_carries_on, on_disk),
+        TEST(the_log_is_held_for_a_sound_member_that_is_down, on_disk),
+        TEST(a_leader_with_damaged_files_avoids_a_successor_with_a_mismatch, on_disk),
+        TEST(a_halted_node_does_not_take_silence_for_a_lack_of_sound_members, in_memory),
         TEST(a_halted_node_takes_a_wrong_copy_if_there_is_no_other, in_memory),
         TEST(damaged_files_are_not_replaced_with_wrong_records, in_memory),
         TEST(a_mismatch_survives_a_restart_until_an_audit_refutes_it, in_memory),
