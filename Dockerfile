@@ -2,8 +2,9 @@
 #
 #     docker build -t holdfast .
 #
-# packaging/container/Containerfile builds the same image from release files. A test keeps their last stages equal.
-ARG BASE=docker.io/library/debian:12-slim
+# packaging/container/Containerfile builds an image from release files. A test keeps their last stages equal.
+# Debian 13 has RocksDB 9.10. With the 7.8 of Debian 12, a slow sync during a flush can cause an election.
+ARG BASE=docker.io/library/debian:13-slim
 
 FROM $BASE AS unpacked
 WORKDIR /sources

@@ -15,12 +15,14 @@ def git(*arguments):
 
 
 class Sources(unittest.TestCase):
-    def test_both_files_describe_the_same_image(self):
-        def base_and_last_stage(name):
-            text = (SOURCES / name).read_text()
-            return re.findall(r"^ARG .*", text, re.MULTILINE), text.rpartition("\nFROM ")[2]
-
-        self.assertEqual(base_and_last_stage("Dockerfile"), base_and_last_stage("packaging/container/Containerfile"))
+    def test_both_files_describe_the_same_image_on_their_debian(self):
+        """A build from source gets its RocksDB from the base. The release tarball bundles that of Debian 12."""
+        files = [(SOURCES / name).read_text() for name in ("Dockerfile", "packaging/container/Containerfile")]
+        self.assertEqual(*(text.rpartition("\nFROM ")[2] for text in files))
+        self.assertEqual(
+            [re.findall(r"^ARG (.*)", text, re.MULTILINE) for text in files],
+            [[f"BASE=docker.io/library/debian:{release}-slim"] for release in (13, 12)],
+        )
 
     def test_the_context_omits_what_git_ignores(self):
         """A build directory of the host would be taken for the container's own."""
