@@ -51,27 +51,36 @@ static bool can_connect(const struct addrinfo *to)
     return is_connected;
 }
 
-/* A name that does not resolve counts as down, as that of a deleted pod. */
-static bool accepts_connections(const char *text)
+/* A name that does not resolve proves nothing: DNS may be down, or this may be another network. */
+static bool check_down(const struct listed_member *member, struct error *error)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
     struct address address;
     struct addrinfo *found;
     struct error ignored;
     char port[8];
-    if (!address_parse(text, ADDRESS_TO_CONNECT, &address, &ignored)) {
-        return false;
+    int code = EAI_NONAME;
+    if (address_parse(member->address, ADDRESS_TO_CONNECT, &address, &ignored)) {
+        snprintf(port, sizeof port, "%u", address.port);
+        code = getaddrinfo(address.host, port, &hints, &found);
     }
-    snprintf(port, sizeof port, "%u", address.port);
-    if (getaddrinfo(address.host, port, &hints, &found) != 0) {
-        return false;
+    if (code != 0) {
+        return error_set(error,
+                         "no cluster was created, because node %" PRIu64 " of the old cluster may "
+                         "still be running: cannot resolve %s: %s. Run this in the nodes' network, "
+                         "or " EXPLICIT_CHOICE,
+                         member->id, member->address, gai_strerror(code));
     }
     bool accepts = false;
     for (const struct addrinfo *each = found; each != NULL && !accepts; each = each->ai_next) {
         accepts = can_connect(each);
     }
     freeaddrinfo(found);
-    return accepts;
+    return !accepts ||
+           error_set(error,
+                     "no cluster was created: node %" PRIu64 " of the old cluster still "
+                     "accepts connections at %s. " REPLACE_ADVICE,
+                     member->id, member->address);
 }
 
 bool fence_default_is_missing(const struct node_options *options, const struct member_list *members)
@@ -93,11 +102,8 @@ bool fence_default_for_directory(const struct node_options *options,
     }
     for (size_t i = 0; !is_decided(options) && i < members->count; i++) {
         const struct listed_member *member = &members->items[i];
-        if (member->id != options->id && accepts_connections(member->address)) {
-            return error_set(error,
-                             "no cluster was created: node %" PRIu64 " of the old cluster still "
-                             "accepts connections at %s. " REPLACE_ADVICE,
-                             member->id, member->address);
+        if (member->id != options->id && !check_down(member, error)) {
+            return false;
         }
     }
     return true;
@@ -166,6 +172,18 @@ static bool check_no_node_dials(const struct listening *listening, const char *a
     return true;
 }
 
+/* Debian resolves a machine's own name to 127.0.1.1, which is not where other machines dial it. */
+static bool check_resolves_as_for_peers(const char *text, struct error *error)
+{
+    struct address address;
+    bool is_loopback = false;
+    return address_parse(text, ADDRESS_TO_CONNECT, &address, error) &&
+           listening_is_loopback(text, &is_loopback, error) &&
+           (!is_loopback || address.kind != ADDRESS_NAME ||
+            strcmp(address.host, "localhost") == 0 ||
+            error_set(error, "%s resolves only to a loopback address here", address.host));
+}
+
 bool fence_default_for_restore(const struct node_options *options, bool *fences,
                                struct error *error)
 {
@@ -175,10 +193,11 @@ bool fence_default_for_restore(const struct node_options *options, bool *fences,
     if (is_decided(options)) {
         return true;
     }
-    if (!listening_open(&listening, options->advertise_peer, &cause)) {
+    if (!check_resolves_as_for_peers(options->advertise_peer, &cause) ||
+        !listening_open(&listening, options->advertise_peer, &cause)) {
         return error_set(error,
                          "nothing was restored, because the old cluster may still be running: %s. "
-                         "Restore on the machine that has this address, or " EXPLICIT_CHOICE,
+                         "Restore where other nodes reach this address, or " EXPLICIT_CHOICE,
                          cause.text);
     }
     bool is_down = check_no_node_dials(&listening, options->advertise_peer, error);

@@ -170,6 +170,42 @@ class HealthyMajorityWithTls(IdentityCase, DefaultCase):
         self.assertIn("is still running", refused.stderr)
 
 
+class HostNames(DefaultCase):
+    """The programs run without a network, and with a hosts file like Debian's on the machine db1."""
+
+    def setUp(self):
+        hosts = WORK.new("hosts") / "hosts"
+        hosts.write_text("127.0.1.1 db1\n")
+        script = f'mount --bind {hosts} /etc/hosts && exec "$@"'
+        isolated = ["unshare", "--map-root-user", "--net", "--mount", "sh", "-c", script, "sh"]
+        if run(*isolated, "true").returncode != 0:
+            self.skipTest("mounting needs root and a mount namespace")
+        self.data = WORK.new("node") / "data"
+        self.holdfastd = [*isolated, harness.HOLDFASTD, "--data", self.data, "--id", 1]
+
+    def test_a_member_whose_name_does_not_resolve_may_be_running(self):
+        options = "--initial-cluster 1=db1:7071,2=db2:7071 --access off --tls off --memory 1GiB"
+        options += " --peer-address 0.0.0.0:7071 --advertise-peer db1:7071"
+        options += " --client-address 0.0.0.0:7070 --advertise-client db1:7070"
+        log = self.data.with_name("log")
+        with log.open("w") as file:
+            node = harness.spawn([*map(str, self.holdfastd), *options.split()], stderr=file)
+        self.addCleanup(node.kill)
+        wait_until(lambda: '"started"' in log.read_text(), log.read_text, 30)
+        node.terminate()
+        node.wait(seconds(30))
+
+        force = [*self.holdfastd, "--force-new-cluster", self.data.with_name("new")]
+        force += re.search(r"--confirm-data-loss \w+", self.expect(run(*force), 1).stdout)[0].split()
+        self.assertIn("cannot resolve db2:7071", self.expect(run(*force), 1).stderr)
+        self.expect(run(*force, "--fence-predecessor", "on"))
+
+    def test_a_restore_does_not_trust_a_name_on_loopback(self):
+        restore = [*self.holdfastd, "--restore", self.back_up(self.open_cluster(1)), "--peer-address", "db1:7071"]
+        self.assertIn("db1 resolves only to a loopback address", self.expect(run(*restore), 1).stderr)
+        self.expect(run(*restore, "--fence-predecessor", "on"))
+
+
 class RevokedAccess(ArchiveCase):
     def setUp(self):
         super().setUp()
