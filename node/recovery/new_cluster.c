@@ -10,9 +10,9 @@
 #include "build.h"
 #include "raft/replica.h"
 
-/* More entries than a log can average, so that no log overtakes the clock. An index then has at
- * most 15 digits, which spreadsheets keep exact, for more than 200 years. */
-#define INDEXES_PER_MS 100
+/* More entries than a log can average, so that no log overtakes the clock. It cannot be much
+ * higher, because the gateway's history ids are the index times 100,000 in an int64. */
+#define INDEXES_PER_MS 10
 
 bool new_cluster_random(uint64_t *number, struct error *error)
 {

@@ -44,6 +44,7 @@ class Indexes(TimelineCase):
         new.wait_caught_up(second)
         for status in new.statuses():
             self.assertEqual((status.branch_index, status.timeline_start_index), (index, int(facts["start_index"])))
+            self.assertLess(status.timeline_start_index * 100_000, 2**63)  # the gateway's history ids
             self.assertEqual(status.cluster_id, facts["new_timeline"])
         self.assertIn(f'"branch_index":{index},', self.holdfast(new, "cluster", "status", "-o", "json").stdout)
         new.check_sound()
