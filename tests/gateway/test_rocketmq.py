@@ -29,6 +29,8 @@ class Events(queue_cases.Events):
 
 class Faults(queue_cases.Faults):
     told_losses = (1, 2)
+    # No wait ends while this broker is paused, because the gateway loses it. test_event_identity.py has the case.
+    test_a_failed_return_stays_failed_if_its_acknowledgement_is_lost = None
 
 
 class Overtaking(overtaking_cases.Overtaking):
