@@ -655,7 +655,8 @@ bool script_can_say(const struct ledger_command *command)
         is_plain(command->import_id) && is_plain(command->sku_prefix) &&
         is_plain(command->address) && is_plain(command->contact) && is_plain(command->barcode) &&
         is_plain(command->warehouse_kind) && command->trace_id.len == 0 &&
-        !command->has_history_exported && /* an index: others have other ones */
+        !command->has_history_exported &&    /* an index: others have other ones */
+        command->expected_last_index == 0 && /* also an index */
         is_plain(command->user) && is_plain(command->token_hash) &&
         (!user || command->user.len != 0) && command->limits.count == 0 &&
         command->line_count <= 32 && (!stock || command->sku.len != 0) &&

@@ -28,6 +28,8 @@ static const struct excuse {
          FIELD(history_awaits_export) | FIELD(history_exported),
      "the properties hold only for reports that arrive before their records are purged"},
     {LEDGER_CHANGE_SETTINGS, FIELD(read_only), "the node enforces it, before the ledger"},
+    {LEDGER_SET_STOCK, FIELD(expected_last_index), "it can only refuse the command"},
+    {LEDGER_SET_POLICY, FIELD(expected_last_index), "it can only refuse the command"},
 };
 
 static bool print_fields(const char *owner, ledger_field_set fields, const char *problem)
