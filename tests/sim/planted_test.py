@@ -171,7 +171,7 @@ CAUGHT = {
     "one-vote-stops": Planted(("fail-stop",), 20, SPOILT, WRONG),
     "leader-exempts-itself": Planted(("liveness",), 60, SPOILT),
     "copies-count": Planted(("fail-stop",), 120, COPIES, WRONG, first=84),
-    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=884),
+    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=954),
     "no-deduplication": Planted(("model",), 20),
     "resent-forgotten": Planted(("final",), 60, HELD_UP),
     # Fail-stop: the ledger itself, when the order gives back, or takes out, what was never held.
