@@ -50,7 +50,12 @@ def outcome(node, ledger, method, fields):
         return error.details()
     for name in {"log_index", "age"} & set(reply.DESCRIPTOR.fields_by_name):
         reply.ClearField(name)
-    return with_decrypted_token(node, reply)
+    reply = with_decrypted_token(node, reply)
+    if fields.get("recently_closed") and reply.next_page_token:
+        # After the list's letter, the cursor has 8 bytes that follow ledger time (closed_orders.h).
+        assert reply.next_page_token.startswith(b"c".hex()), reply.next_page_token
+        reply.next_page_token = reply.next_page_token[18:]
+    return reply
 
 
 class SlowStore(harness.TestCase):
