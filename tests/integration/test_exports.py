@@ -163,6 +163,26 @@ class Lots(ExportCase):
         found = {(row["sku"], row["lot"]): int(row["on_hand"]) for row in rows if row["on_hand"] != "0"}
         self.assertEqual(found, lots | {(sku, ""): 7 for sku in plain} | {("s1001", "new"): 3})
 
+    def test_a_new_lot_after_a_sold_out_level(self):
+        """The search for the sold-out level's lots passes 10,000 levels, one of which then gets a lot."""
+        skus = [f"s{number:05}".ljust(200, "x") for number in range(10500)]
+        sold_out, received = skus[999], skus[5000]
+        self.load(text_of(dict.fromkeys(skus, 0)))
+        lot = ("--reason", "RECEIVE", "--lot", "L", "--expires", "2099-01-01")
+        self.holdfast("stock", "adjust", sold_out, 1, *lot)
+        command = [harness.HOLDFAST, "export", "stock", "--endpoints", self.endpoints]
+        # The export is at most 200 rows ahead of the reader.
+        with harness.spawn(command, stdout=subprocess.PIPE, pipesize=4096) as running:
+            lines = [running.stdout.readline()]
+            self.holdfast("order", "sell", "o", f"{sold_out}=1")
+            lines += [running.stdout.readline() for _ in range(1500)]
+            self.holdfast("stock", "adjust", received, 3, *lot)
+            lines += running.stdout.readlines()
+        self.assertEqual(running.returncode, 0)
+        rows = rows_of(b"".join(lines).decode())
+        stocked = [(row["sku"], row["lot"], row["on_hand"]) for row in rows if row["on_hand"] not in ("", "0")]
+        self.assertEqual(stocked, [(received, "L", "3")])
+
 
 LISTS = (
     "stock list",
