@@ -8,6 +8,7 @@
 enum {
     RECORDS_BETWEEN_YIELDS = 1024,
     ROWS_BEFORE_SEEK = 10, /* consecutive unneeded rows; a seek costs about as much as 40 */
+    SEEK_WORK = 20,        /* as in level_walk.c */
 };
 
 /* Increments levels_read or rows_read, and periodically calls the yield hook. Returns false if the
@@ -87,20 +88,23 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
 static bool read_batch(struct history_walk *walk)
 {
     struct ledger *ledger = walk->levels.ledger;
+    bool scans_each_level = walk->avoids_tombstones && ledger->history_progress.last.index != 0;
     for (walk->at = 0; find_level_with_rows(walk);) {
+        uint32_t last = scans_each_level ? walk->at : walk->count - 1;
         const struct walked_level *first = &walk->batch[walk->at];
         struct ledger_key from;
         struct ledger_key end;
         ledger_history_start(ledger, &from, first->key, first->from.index, first->from.sub);
-        ledger_key_history_end(&end, walk->batch[walk->count - 1].key);
+        ledger_key_history_end(&end, walk->batch[last].key);
+        walk->rows_read += scans_each_level ? SEEK_WORK : 0;
         walk->skipped = 0;
         if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,
                                      ledger_key_bytes(&from), ledger_key_bytes(&end), visit_row,
                                      walk, walk->levels.error)) {
             walk->failed = true;
         }
-        /* Unless the scan stopped in order to seek, the remaining levels have no more rows. */
-        while (walk->skipped < ROWS_BEFORE_SEEK && is_batch_open(walk)) {
+        /* Unless the scan stopped in order to seek, its remaining levels have no more rows. */
+        while (walk->skipped < ROWS_BEFORE_SEEK && walk->at <= last && is_batch_open(walk)) {
             end_level(walk);
         }
     }

@@ -38,6 +38,9 @@ struct history_walk {
     struct level_walk levels; /* of LEDGER_KIND_STOCK */
     uint64_t after_index;     /* only later rows are visited */
     uint64_t max_work;        /* no level begins once this many levels and rows have been read */
+    /* Once history has been purged, gives each level its own scan, which starts after the level's
+     * tombstones. A walk on the event loop needs this, because max_work cannot count them. */
+    bool avoids_tombstones;
     const struct history_visitor *visitor;
     void *context;
     struct buffer *next_cursor; /* receives a level's cursor if a work limit ends the walk */

@@ -115,6 +115,7 @@ bool ledger_search_levels(struct history_search *search, struct bytes cursor)
                  .after_index =
                      filter->after_index > start.before ? filter->after_index : start.before,
                  .max_work = LIMIT_PAGE_RECORDS,
+                 .avoids_tombstones = true,
                  .visitor = &visitor,
                  .context = &in,
                  .next_cursor = search->next_cursor},

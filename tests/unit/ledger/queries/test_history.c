@@ -194,6 +194,46 @@ static void a_search_by_stock_level_is_bounded(void **state)
     fixture_close(&fixture);
 }
 
+/* The search runs on the event loop, and its work limit counts only live rows. */
+static void a_search_by_stock_level_avoids_tombstones(void **state)
+{
+    enum { LEVELS = 1200, ROWS = 3 };
+    struct fixture fixture;
+    struct trace_store traces;
+    struct ledger_result result;
+    struct found found = {.page = 0};
+    char step[100];
+    (void)state;
+    fixture_open(&fixture);
+    fixture_trace(&fixture, &traces);
+    fixture_run(&fixture, "settings history_retention=1d => OK\n");
+    for (int i = 0; i < LEVELS * ROWS; i++) {
+        snprintf(step, sizeof step, "set S%04d@%d %d", i / ROWS / 2, 1 + i / ROWS % 2, i);
+        fixture_take(&fixture, step, &result);
+    }
+    fixture_run(&fixture, "wait 2d\n");
+    for (int i = 0; i < LEVELS / 2; i += 2) {
+        snprintf(step, sizeof step, "adjust S%04d +1", i);
+        fixture_take(&fixture, step, &result);
+    }
+    while (ledger_next_due_ms(fixture.ledger) <= fixture.time_ms) {
+        fixture_run(&fixture, "tick\n");
+    }
+    size_t kept = memory_store_count_kind(fixture.store, LEDGER_KIND_HISTORY);
+    assert_in_range(kept, LEVELS / 4, LEVELS / 2);
+
+    for (uint32_t warehouse = 0; warehouse <= 1; warehouse++) {
+        const struct ledger_history_filter filter = {.by_level = true, .warehouse = warehouse};
+        traces.passed = 0;
+        uint32_t calls = find(&fixture, &filter, &found);
+        assert_in_range(found.count, warehouse == 0 ? kept : LEVELS / 4, kept);
+        assert_int_equal(traces.passed, 0);
+        assert_in_range(calls, 2, 3); /* the seeks count as work */
+    }
+    fixture_close(&fixture);
+    trace_store_close(&traces);
+}
+
 static void a_cursor_does_not_escape_the_filter(void **state)
 {
     struct fixture fixture;
@@ -771,6 +811,7 @@ int main(void)
         cmocka_unit_test(changes_by_time_order_and_actor),
         cmocka_unit_test(changes_by_stock_level),
         cmocka_unit_test(a_search_by_stock_level_is_bounded),
+        cmocka_unit_test(a_search_by_stock_level_avoids_tombstones),
         cmocka_unit_test(a_cursor_does_not_escape_the_filter),
         cmocka_unit_test(an_order_has_its_own_changes),
         cmocka_unit_test(an_order_with_many_changes),
