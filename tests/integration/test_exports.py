@@ -184,6 +184,66 @@ class Lots(ExportCase):
         self.assertEqual(stocked, [(received, "L", "3")])
 
 
+class InTransit(ExportCase):
+    """`report value` with enough transfers that their history is read in one scan."""
+
+    def in_transit(self, *options):
+        costs = self.write("sku,unit_cost\ns00,1\n")
+        rows = self.json_lines("report", "value", "--costs", costs, *options)
+        return {(row["sku"], row["warehouse"]): row["in_transit"] for row in rows if row["in_transit"]}
+
+    def test_past_times(self):
+        skus = [f"s{number:02}" for number in range(20)]
+
+        def for_each(*lines):
+            self.batch([line.format(sku) for sku in skus for line in lines])
+
+        def check(options, units):
+            self.assertEqual(self.in_transit(*options), {(sku, 3): units for sku in skus}, options)
+
+        self.batch(["warehouse put 2 --name Two", "warehouse put 3 --name Three"])
+        for_each("stock set {0} 5000 --as-of 9d", "stock set {0} 99 --warehouse 2 --as-of 9d")
+        for_each("transfer ship a{0} {0}=4@1 {0}=6@2 --to 3 --occurred-at 7d", "transfer ship b{0} {0}=20 --to 3")
+        shipped = self.moment()
+        for_each("transfer receive a{0} {0}=1@2 --occurred-at 5d", "transfer cancel b{0}")
+        received = self.moment()
+        check((), 9)
+        for_each("transfer receive a{0}")
+        self.moment()
+        for_each("transfer ship a{0} {0}=50 --to 3 --yes")
+        check((), 50)
+        check(("--at", shipped), 30)
+        check(("--at", received), 9)
+        check(("--at", "6d", "--by", "occurred"), 10)
+        check(("--at", "4d", "--by", "occurred"), 9)
+        self.assertEqual(self.in_transit("--at", shipped, "--sku-prefix", "s1"), {(sku, 3): 30 for sku in skus[10:]})
+
+    def test_a_long_history_ends_the_scan(self):
+        """The scan has one page, which ends within the history of C. The rest is read for each stock level."""
+        self.load(text_of(dict.fromkeys("ABCD", 5)))
+        self.holdfast("transfer", "ship", "t", "A=1", "B=2", "C=3", "D=4", "--to", 2)
+        self.batch(["stock adjust C +1 --reason RECEIVE"] * 1200)
+        self.holdfast("transfer", "receive", "t", "B=1", "C=1")
+        self.load(text_of({f"CC{number}": 1 for number in range(12000)}))
+        moment = self.moment()
+        before = calls_of(self.endpoints)
+        found = self.in_transit("--at", moment, "--warehouse", 2)
+        self.assertEqual(found, {("A", 2): 1, ("B", 2): 1, ("C", 2): 2, ("D", 2): 4})
+        self.assertLess(calls_of(self.endpoints) - before, 30)  # 13 of them list the stock levels
+
+    def test_a_user_who_may_read_only_one_end(self):
+        node = SecuredNode(self)
+        skus = [f"s{number:02}" for number in range(20)]
+        node.run("import", self.write(text_of(dict.fromkeys(skus, 5))))
+        node.run("transfer", "ship", "t", *(f"{sku}=2" for sku in skus), "--to", 2)
+        node.run("transfer", "receive", "t", "s00=1")
+        report = ("report", "value", "--costs", self.write("sku,unit_cost\ns00,1\n"), "--at", self.moment())
+        for role in ("read@1", "read@2", "read"):
+            environment = {"HOLDFAST_TOKEN": node.add_token(role.replace("@", "-"), role)}
+            run = harness.holdfast(*report, endpoints=node.address, environment=environment)
+            self.assertEqual((run.returncode, "units in transit are left out" in run.stderr), (0, role != "read"), run)
+
+
 LISTS = (
     "stock list",
     "stock list --at now",
@@ -212,6 +272,9 @@ LISTS = (
     "export warehouses",
     "export transfers",
     "export items",
+    "report value --costs COSTS",
+    "report value --costs COSTS --at now",
+    "report value --costs COSTS --at now --by occurred",
 )
 
 
@@ -246,10 +309,12 @@ class Calls(ExportCase):
 
     def test_no_list_makes_a_call_for_each_row(self):
         self.fill(100)
+        costs = self.write("sku,unit_cost\nhot,1\n")
         for command in LISTS:
             with self.subTest(command):
                 before = calls_of(self.endpoints)
-                self.assertGreaterEqual(len(self.json_lines(*command.split())), 100)
+                words = [costs if word == "COSTS" else word for word in command.split()]
+                self.assertGreaterEqual(len(self.json_lines(*words)), 100)
                 self.assertLess(calls_of(self.endpoints) - before, 12)
 
     def test_long_transfers_shorten_the_page(self):

@@ -50,6 +50,8 @@ class Upgrade(ImportCase):
         for export in (("history", path, "--done"), ("transfers", path)):
             self.assertIn("upgrade all nodes", self.holdfast("export", *export, status=USAGE).stderr)
         self.assertEqual([each.read_text() for each in self.directory.iterdir()], ["before"])
+        value = ("report", "value", "--costs", self.write("sku,unit_cost\ns5,2\n"))
+        self.assertIn("older than the client", self.holdfast(*value, status=USAGE).stderr)
         self.assertEqual([self.holdfast(*search).stdout for search in searches], found)
         self.assertEqual([row["on_hand"] for row in self.json_lines("export", "stock") if row["lot"]], [2, 4])
 
@@ -62,6 +64,7 @@ class Upgrade(ImportCase):
         expected = [f"{header},from_outside", *(f"{row}," for row in rows)]
         self.assertEqual(self.holdfast("export", "history").stdout.splitlines(), expected)
         self.assertEqual(self.earlier("export", "history"), history)
+        self.assertEqual(self.holdfast(*value, "-").stdout, self.earlier(*value, "-"))
         for kind in ("transfers", "orders"):
             self.assertEqual(self.holdfast("export", kind).stdout, self.earlier("export", kind))
         self.assertEqual([self.holdfast(*search).stdout for search in searches], found)

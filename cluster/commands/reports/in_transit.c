@@ -1,21 +1,15 @@
-/*
- * in_transit.c - see in_transit.h.
- *
- * A transfer's record has only its current state. For a past time, the units shipped and received
- * are read from the history of the source and destination stock levels.
- *
- * A history row has a booking time, at which the ledger wrote it. It may also have an earlier time
- * at which the change really occurred.
- */
+/* in_transit.c - see in_transit.h. */
 #include "in_transit.h"
 
 #include "cli/pages.h"
 #include "files/stock_keys.h"
+#include "transit_history.h"
 
 struct transit_search {
     struct in_transit *transit;
     struct cli *cli;
     const struct transit_filter *filter;
+    struct transit_history history;
     /* For a past time: the ids of the transfers that were counted while open, and the creation time
      * of each as an int64_t. */
     struct id_table open_ids;
@@ -55,71 +49,19 @@ static void add_units(struct transit_search *search, const char *sku, uint32_t w
     }
 }
 
-static bool is_selected(const struct transit_search *search, const char *sku)
+/* Adds the units that were in transit at the filter's time. For each SKU of a transfer, these are
+ * the units that had left all sources, minus those that had reached the destination. */
+static void add_past_units(struct transit_search *search)
 {
-    return bytes_begin_with(bytes_of_string(sku), bytes_of_string(search->filter->sku_prefix));
-}
-
-/* ---- a past time ---- */
-
-/* Returns the net units that the transfer had removed from one stock level by the filter's time.
- * The result is positive for a source, and negative for the destination. */
-static int64_t units_taken(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer,
-                           const char *sku, uint32_t warehouse)
-{
-    const struct transit_filter *filter = search->filter;
-    struct cli *cli = search->cli;
-    /* The query selects rows by booking time. With by_occurred, a change that occurred by at_ms may
-     * have been booked later, so the query must include all rows up to the transfer's closing time.
-     * An open transfer has a closed_at_ms of 0, which means no limit. The query's until_ms is
-     * exclusive, hence the + 1. */
-    int64_t last_ms = filter->by_occurred ? transfer->closed_at_ms : filter->at_ms;
-    hf_v1_list_history_request query = {.size = sizeof query,
-                                        .sku = sku,
-                                        .warehouse = warehouse,
-                                        .page_size = LIMIT_PAGE_ROWS,
-                                        .since_ms = transfer->created_at_ms,
-                                        .until_ms = last_ms != 0 ? last_ms + 1 : 0};
-    struct pages pages = pages_of(NULL, NULL);
+    hf_verdict verdict = transit_history_read(&search->history);
+    check_call(search, verdict, search->history.message);
+    size_t count;
+    const struct transit_leg *legs = transit_history_legs(&search->history, &count);
     int64_t units = 0;
-    pages.more = can_continue(search);
-    while (pages_next(&pages)) {
-        hf_v1_list_history_response *page;
-        query.page_token = pages.token;
-        hf_verdict verdict =
-            CLI_CALL(cli, hf_v1_list_history(cli->client, &query, &cli->reading.options, &page));
-        check_call(search, verdict, page->message);
-        bool is_read = pages_accept(&pages, verdict, page);
-        for (size_t i = 0; is_read && i < page->count; i++) {
-            const hf_v1_history_row *row = page->items[i];
-            /* Use the time of occurrence if the row has one, and otherwise the booking time. */
-            int64_t time_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
-            /* The history row of a transfer has the transfer id in order_id. */
-            if ((row->op == HF_OP_TRANSFER_OUT || row->op == HF_OP_TRANSFER_IN) &&
-                time_ms <= filter->at_ms && strcmp(row->order_id, transfer->transfer_id) == 0) {
-                units -= row->on_hand_change;
-            }
-        }
-    }
-    return units;
-}
-
-/* Adds the units that were in transit at the filter's time. For each SKU, these are the units that
- * had left all sources, minus those that had reached the destination. */
-static void add_past_lines(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer)
-{
-    int64_t units = 0;
-    for (size_t i = 0; i < transfer->progress_count; i++) {
-        const char *sku = transfer->progress[i]->sku;
-        if (!is_selected(search, sku)) {
-            continue;
-        }
-        units += units_taken(search, transfer, sku, transfer->progress[i]->warehouse);
-        /* One SKU can have several sources, whose lines are adjacent. After the last of them,
-         * subtract the arrivals and record the SKU. */
-        if (i + 1 == transfer->progress_count || strcmp(sku, transfer->progress[i + 1]->sku) != 0) {
-            units += units_taken(search, transfer, sku, transfer->to_warehouse);
-            add_units(search, sku, transfer->to_warehouse, units > 0 ? units : 0);
+    for (size_t i = 0; verdict == HF_OK && i < count; i++) {
+        units += legs[i].units_taken;
+        if (legs[i].is_destination) {
+            add_units(search, legs[i].sku, legs[i].warehouse, units > 0 ? units : 0);
             units = 0;
         }
     }
@@ -157,38 +99,38 @@ static bool was_counted_while_open(const struct transit_search *search,
            transfer->closed_at_ms > created_ms[number];
 }
 
-static void add_transfer(struct transit_search *search, const char *id, bool closed)
+static void add_current_units(struct transit_search *search,
+                              const hf_v1_transfer_on_its_way *transfer)
 {
-    struct cli *cli = search->cli;
-    const hf_v1_get_transfer_request get = {
-        .size = sizeof get, .transfer_id = id, .closed = closed};
-    hf_v1_get_transfer_response *reply;
-    hf_verdict verdict =
-        CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
-    check_call(search, verdict, reply->message);
-    if (verdict == HF_OK && search->filter->at_ms != 0) {
-        if (!was_counted_while_open(search, reply->transfer)) {
-            add_past_lines(search, reply->transfer);
-        }
-        if (!closed) {
-            remember_open(search, reply->transfer);
-        }
-    } else if (verdict == HF_OK) {
-        for (size_t i = 0; i < reply->transfer->lines_count; i++) {
-            const hf_v1_line *line = reply->transfer->lines[i];
-            if (is_selected(search, line->sku)) {
-                add_units(search, line->sku, reply->transfer->to_warehouse, line->quantity);
-            }
+    struct bytes prefix = bytes_of_string(search->filter->sku_prefix);
+    for (size_t i = 0; i < transfer->lines_count; i++) {
+        const hf_v1_line *line = transfer->lines[i];
+        if (bytes_begin_with(bytes_of_string(line->sku), prefix)) {
+            add_units(search, line->sku, transfer->to_warehouse, line->quantity);
         }
     }
-    hf_free(reply);
+}
+
+static void add_transfer(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer,
+                         bool closed)
+{
+    if (search->filter->at_ms == 0) {
+        add_current_units(search, transfer);
+        return;
+    }
+    if (!was_counted_while_open(search, transfer)) {
+        transit_history_add(&search->history, transfer);
+    }
+    if (!closed) {
+        remember_open(search, transfer);
+    }
 }
 
 static void add_transfers(struct transit_search *search, bool closed)
 {
     struct cli *cli = search->cli;
     hf_v1_list_transfers_request query = {
-        .size = sizeof query, .page_size = LIMIT_PAGE_ROWS, .closed = closed};
+        .size = sizeof query, .page_size = LIMIT_PAGE_ROWS, .closed = closed, .with_lines = true};
     struct pages pages = pages_of(NULL, NULL);
     pages.more = can_continue(search);
     while (pages_next(&pages)) {
@@ -198,19 +140,24 @@ static void add_transfers(struct transit_search *search, bool closed)
             CLI_CALL(cli, hf_v1_list_transfers(cli->client, &query, &cli->reading.options, &page));
         check_call(search, verdict, page->message);
         bool is_read = pages_accept(&pages, verdict, page);
-        for (size_t i = 0; is_read && i < page->count && can_continue(search); i++) {
+        for (size_t i = 0; is_read && i < page->count; i++) {
             if (may_be_in_transit(search->filter, page->items[i])) {
-                add_transfer(search, page->items[i]->transfer_id, closed);
+                add_transfer(search, page->items[i], closed);
             }
         }
-        pages.more = pages.more && can_continue(search);
     }
 }
 
 bool in_transit_read(struct in_transit *transit, struct cli *cli,
                      const struct transit_filter *filter)
 {
-    struct transit_search search = {.transit = transit, .cli = cli, .filter = filter};
+    struct transit_search search = {.transit = transit,
+                                    .cli = cli,
+                                    .filter = filter,
+                                    .history = {.cli = cli,
+                                                .at_ms = filter->at_ms,
+                                                .by_occurred = filter->by_occurred,
+                                                .sku_prefix = filter->sku_prefix}};
     transit->is_known = true;
     add_transfers(&search, false);
     /* A transfer that is closed now may have been in transit at a past time. Read closed transfers
@@ -218,6 +165,10 @@ bool in_transit_read(struct in_transit *transit, struct cli *cli,
     if (filter->at_ms != 0) {
         add_transfers(&search, true);
     }
+    if (can_continue(&search)) {
+        add_past_units(&search);
+    }
+    transit_history_free(&search.history);
     id_table_free(&search.open_ids);
     buffer_free(&search.open_created_ms);
     if (!transit->is_known) {
