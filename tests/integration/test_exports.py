@@ -317,6 +317,27 @@ class Calls(ExportCase):
                 self.assertGreaterEqual(len(self.json_lines(*words)), 100)
                 self.assertLess(calls_of(self.endpoints) - before, 12)
 
+    def test_count_due_skips_lines_that_the_totals_rule_out(self):
+        """A count takes one call, two if it is partly counted, and none if it was cancelled before any posting."""
+        self.load(text_of(dict.fromkeys("ABCDEFG", 1)))
+
+        def due():
+            before = calls_of(self.endpoints)
+            skus = "".join(row["sku"] for row in self.json_lines("count", "due", "--every-c", "30d"))
+            return skus, calls_of(self.endpoints) - before
+
+        _, base = due()
+        for commands, skus, calls in (
+            (["open a A"], "BCDEFG", 1),
+            (["open b B", "submit b B=1"], "CDEFG", 2),
+            (["open c C D", "submit c C=1"], "EFG", 4),
+            (["open e E", "submit e E=1", "post e"], "FG", 5),
+            (["open f F", "submit f F=1", "cancel f"], "FG", 5),
+        ):
+            for command in commands:
+                self.holdfast("count", *command.split())
+            self.assertEqual(due(), (skus, base + calls), commands)
+
     def test_long_transfers_shorten_the_page(self):
         lines = [f"s{number:04}=1" for number in range(1500)]
         self.load(text_of({line[:-2]: 0 for line in lines}))

@@ -27,10 +27,11 @@ static void add_line(struct recent_counts *counts, const hf_count *count,
 }
 
 /* Adds the counted or the uncounted lines of a stock count, depending on `which`. If the count was
- * purged after it was listed, the ledger refuses the query and no lines are added. */
-static void add_lines(struct recent_counts *counts, struct cli *cli, const hf_count *count,
-                      hf_count_lines which)
+ * purged after it was listed, the ledger refuses the query. Returns the number of lines added. */
+static size_t add_lines(struct recent_counts *counts, struct cli *cli, const hf_count *count,
+                        hf_count_lines which)
 {
+    size_t added = 0;
     struct pages pages = pages_of(cli, NULL);
     while (pages_next(&pages)) {
         hf_counted_list *page;
@@ -40,18 +41,26 @@ static void add_lines(struct recent_counts *counts, struct cli *cli, const hf_co
         bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             add_line(counts, count, &page->items[i]);
+            added++;
         }
     }
+    return added;
 }
 
 static void add_count(struct recent_counts *counts, struct cli *cli, const hf_count *count)
 {
+    const hf_count_totals *totals = &count->totals;
+    bool needs_counted = totals->posted > 0; /* only posted lines matter in a closed count */
     id_table_add(&counts->ids, bytes_of_string(count->count_id));
-    /* Read the uncounted lines first, so that a line that is counted meanwhile is not missed. */
+    /* Read the uncounted lines first, so that a line that is counted meanwhile is not missed. The
+     * totals of a whole count do not include its uncounted lines. */
     if (count->state == HF_COUNT_OPEN) {
-        add_lines(counts, cli, count, HF_LINES_TO_COUNT);
+        size_t uncounted = count->whole || totals->counted < totals->lines
+                               ? add_lines(counts, cli, count, HF_LINES_TO_COUNT)
+                               : 0;
+        needs_counted = count->whole || uncounted < totals->lines;
     }
-    if (cli->exit_code == EXIT_CODE_DONE) {
+    if (needs_counted && cli->exit_code == EXIT_CODE_DONE) {
         add_lines(counts, cli, count, HF_LINES_COUNTED);
     }
 }
