@@ -15,7 +15,7 @@ import harness  # first: it finds grpcio and the stubs
 # isort: split
 import grpc
 from holdfast.v1 import ledger_pb2 as api
-from import_case import USAGE, FeedCase, text_of
+from import_case import REFUSED, USAGE, FeedCase, text_of
 from secured_node import SecuredNode
 
 from cluster import list_all
@@ -86,6 +86,30 @@ class History(ExportCase):
             run = self.holdfast("export", "history", self.directory / "refused.csv", *options, status=USAGE)
             self.assertIn(message, run.stderr)
         self.assertEqual(list(self.directory.glob("refused*")), [])
+
+    def test_done_continues_only_a_recorded_export(self):
+        """Otherwise A's first change could be purged, although no file has it."""
+        self.batch(["stock set A 1"])
+        since = self.moment()
+        self.batch(["stock set B 1"])
+        first, second = self.directory / "first.csv", self.directory / "second.csv"
+
+        def recorded():
+            return next(each["value"] for each in self.json_lines("settings") if each["name"] == "history_exported")
+
+        for options in (("--since", since), ("--sku-prefix", "B")):
+            self.holdfast("export", "history", first, *options)
+            run = self.holdfast("export", "history", second, "--after", first, "--done", status=REFUSED)
+            self.assertIn("was not recorded with --done", run.stderr)
+            self.assertEqual((recorded(), second.exists()), (0, False))
+
+        self.holdfast("export", "history", first, "--done")
+        for sku in "CD":
+            last = self.json_lines("stock", "set", sku, 1)[0]["log_index"]
+            self.holdfast("export", "history", second, "--after", first, "--done")
+            self.assertEqual([row["sku"] for row in rows_of(second.read_text())], [sku])
+            self.assertGreaterEqual(recorded(), last)
+            second.replace(first)
 
     def test_the_origin_of_a_receipt_is_the_last_column(self):
         self.batch(["warehouse put 2 --name Store", "stock set A 9", "transfer ship inside A=1 --to 2"])

@@ -10,6 +10,7 @@
 
 #include "base/limits.h"
 #include "cli/moment.h"
+#include "cli/setting_value.h"
 #include "cli/subcommand.h"
 #include "export.h"
 #include "history_position.h"
@@ -293,6 +294,30 @@ static bool check_position(struct export *export)
                     state->after, position->log_index);
 }
 
+/* --done also covers the changes up to the end of the --after file. That file cannot show that they
+ * were all exported: it may have been filtered, or belong to a series. So the ledger must have
+ * recorded them already. Returns false after reporting a failure. */
+static bool check_earlier_export_done(struct export *export)
+{
+    const struct history_export *state = export->user;
+    struct cli *cli = export->cli;
+    hf_settings *settings;
+    if (!state->done || state->position.log_index == 0) {
+        return true;
+    }
+    hf_verdict verdict = CLI_CALL(cli, hf_get_settings(cli->client, NULL, &settings));
+    if (verdict != HF_OK) {
+        cli_fail_call(cli, verdict, settings->message, NULL);
+    } else if ((uint64_t)setting_value(settings, "history_exported") < state->position.log_index) {
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "%s was not recorded with --done, so changes that no file has could be purged; "
+                 "export once with --done and without --after",
+                 state->after);
+    }
+    hf_free(settings);
+    return cli->exit_code == EXIT_CODE_DONE;
+}
+
 static bool has_period(const struct history_export *state)
 {
     const struct period *period = &state->period;
@@ -303,7 +328,7 @@ static void write_all(struct export *export)
 {
     const struct history_export *state = export->user;
     export->finished = state->done ? record_export : NULL;
-    if (!read_position(export) || !check_position(export)) {
+    if (!read_position(export) || !check_position(export) || !check_earlier_export_done(export)) {
         return;
     }
     write_pages(export);
@@ -388,7 +413,7 @@ const struct subcommand export_history_subcommand = {
         FLAG_OPTION(
             "done", &state.done,
             "Record the export in the ledger once FILE is on disk, so that history awaiting "
-            "export can be purged"),
+            "export can be purged. With --after, LAST must have been recorded too"),
         TEXT_OPTION(
             "after", &state.after, "LAST", 4096,
             "Continue from this earlier export file (default: export all retained history)")),

@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "cli/setting_value.h"
 #include "import_policy.h"
 
 /* Returns false after reporting a failed read. A denied read does not count as failed. */
@@ -21,16 +22,6 @@ static bool check_answered(struct cli *cli, hf_verdict verdict, const char *mess
 void ledger_rules_read_version(struct ledger_rules *rules, struct cli *cli)
 {
     rules->version = import_ledger_version(cli, IMPORT_SIGNED_VERSION);
-}
-
-static int64_t setting_value(const hf_settings *settings, const char *name)
-{
-    for (size_t i = 0; i < settings->count; i++) {
-        if (strcmp(settings->items[i].name, name) == 0) {
-            return settings->items[i].value;
-        }
-    }
-    return 0;
 }
 
 bool ledger_rules_read_settings(struct ledger_rules *rules, struct cli *cli)
