@@ -150,7 +150,7 @@ const struct subcommand stock_history_subcommand = {
     .details =
         "CHANGE shows the units added to or removed from ON HAND, and HELD shows the same for "
         "RESERVED. ON HAND and RESERVED are the resulting quantities. WH is the "
-        "warehouse, if it is not 1. Times are local. --wide adds ACTOR. If you give no "
+        "warehouse. Times are local. --wide adds ACTOR. If you give no "
         "SKU, ON HAND and RESERVED appear only with --wide.",
     .examples = "holdfast stock history apple --last 20\n"
                 "holdfast stock history --since 9:00\n",
