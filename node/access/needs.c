@@ -54,12 +54,17 @@ bool access_is_audited(const char *path)
 const char *access_need_name(enum access_need need)
 {
     static const char *const names[NEED_COUNT] = {
-        [NEED_UNSPECIFIED] = "nothing", [NEED_READ] = "read",
-        [NEED_SELL] = "sell",           [NEED_STOCK] = "stock",
-        [NEED_ADMIN] = "admin",         [NEED_ANY] = "read",
-        [NEED_BACKUP] = "backup",       [NEED_STATUS] = "read",
-        [NEED_RECORD] = "record",       [NEED_AVAILABILITY] = "availability",
-        [NEED_UPLOAD] = "read",
+        [NEED_UNSPECIFIED] = "nothing",
+        [NEED_READ] = "read",
+        [NEED_SELL] = "sell",
+        [NEED_STOCK] = "stock",
+        [NEED_ADMIN] = "admin",
+        [NEED_ANY] = "read",
+        [NEED_BACKUP] = "backup",
+        [NEED_STATUS] = "read",
+        [NEED_RECORD] = "record",
+        [NEED_AVAILABILITY] = "availability",
+        [NEED_UPLOAD] = "stock, or read that does not come from the user anonymous",
     };
     return names[need];
 }

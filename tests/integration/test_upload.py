@@ -17,7 +17,7 @@ from typing import Any
 import harness
 import test_mode
 from harness import WORK, seconds, wait_until
-from holdfast.v1.ledger_pb2 import Grant
+from holdfast.v1.ledger_pb2 import Grant, RemoveUserRequest
 from load import Load
 from test_access import AccessCase
 from uploads import Upload, UploadError, read_table
@@ -339,6 +339,14 @@ class Roles(AccessCase):
         with self.assertRaisesRegex(UploadError, "resource_exhausted: this node is already reading 1 file"):
             self.upload("second", Grant(role=Grant.READ)).result()
         self.assertEqual(self.upload("importer", Grant(role=Grant.STOCK)).send().result(), "read")
+
+    def test_the_refusal_explains_that_anonymous_does_not_count(self) -> None:
+        self.set_user("anonymous", Grant(role=Grant.READ))
+        remove = RemoveUserRequest(user="anonymous", request_id="remove-anonymous")
+        self.addCleanup(self.cluster.leader().stubs.ledger.RemoveUser, remove, timeout=seconds(10))
+        message = "permission_denied: .* stock, or read that does not come from the user anonymous, but 'shop' has"
+        with self.assertRaisesRegex(UploadError, message):
+            self.upload("shop", Grant(role=Grant.AVAILABILITY)).result()
 
 
 if __name__ == "__main__":
