@@ -2560,8 +2560,9 @@ type isSetStockRequest_ExpectedIndex interface {
 
 type SetStockRequest_ExpectedLastIndex struct {
 	// Refuse with VERSION_MISMATCH unless this is the stock level's last_index, or 0 if it does not exist. Unlike
-	// expected_version, it detects every change, including a hold, a policy and a retirement. Retries are not compared
-	// by it. Requires ledger version 7.
+	// expected_version, it also detects a hold, a policy and a retirement. Take it from a read, not from a command's
+	// result, because the commands of one log entry share their index. Retries are not compared by it. Requires ledger
+	// version 7.
 	ExpectedLastIndex uint64 `protobuf:"varint,44,opt,name=expected_last_index,json=expectedLastIndex,proto3,oneof"`
 }
 

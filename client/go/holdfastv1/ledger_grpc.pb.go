@@ -210,8 +210,8 @@ type LedgerClient interface {
 	// Sells all lines of a new order, or none, without a hold. Idempotent by order id. Requires ledger version 2.
 	DeductNow(ctx context.Context, in *DeductNowRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order
-	// that has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. Requires request_id and
-	// ledger version 2.
+	// that has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. An order that a Deduct has
+	// closed is returned in full. Requires request_id and ledger version 2.
 	Cancel(ctx context.Context, in *CancelRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Extends a hold. Requires request_id and ledger version 2.
 	Extend(ctx context.Context, in *ExtendRequest, opts ...grpc.CallOption) (*CommandResult, error)
@@ -1118,8 +1118,8 @@ type LedgerServer interface {
 	// Sells all lines of a new order, or none, without a hold. Idempotent by order id. Requires ledger version 2.
 	DeductNow(context.Context, *DeductNowRequest) (*CommandResult, error)
 	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order
-	// that has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. Requires request_id and
-	// ledger version 2.
+	// that has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. An order that a Deduct has
+	// closed is returned in full. Requires request_id and ledger version 2.
 	Cancel(context.Context, *CancelRequest) (*CommandResult, error)
 	// Extends a hold. Requires request_id and ledger version 2.
 	Extend(context.Context, *ExtendRequest) (*CommandResult, error)

@@ -429,8 +429,9 @@ typedef struct hf_request {
     bool all; /* ReturnOrder: instead of lines: return all sold units not yet returned */
     bool has_expected_last_index; /* SetStock, SetPolicy */
     /* SetStock, SetPolicy: Refuse with VERSION_MISMATCH unless this is the stock level's
-     * last_index, or 0 if it does not exist. Unlike expected_version, it detects every change,
-     * including a hold, a policy and a retirement. Retries are not compared by it. Requires
+     * last_index, or 0 if it does not exist. Unlike expected_version, it also detects a hold, a
+     * policy and a retirement. Take it from a read, not from a command's result, because the
+     * commands of one log entry share their index. Retries are not compared by it. Requires
      * ledger version 7. */
     uint64_t expected_last_index;
     /* End of generated code */
