@@ -76,6 +76,20 @@ def version_5_requests() -> list[tuple[str, Any]]:
     return [(request.DESCRIPTOR.name.removesuffix("Request"), request) for request in requests]
 
 
+def version_7_requests() -> list[tuple[str, Any]]:
+    """Returns a request for each field of a command that needs version 7.
+
+    The index is outdated, so only a node that ignored the field would change the stock level "probe".
+    """
+    return [
+        ("SetStock", pb.SetStockRequest(sku="probe", on_hand=7, expected_last_index=0, request_id=uuid.uuid4().hex)),
+        (
+            "SetPolicy",
+            pb.SetPolicyRequest(sku="probe", safety_stock=1, expected_last_index=0, request_id=uuid.uuid4().hex),
+        ),
+    ]
+
+
 class AtVersion4(Upgrade, harness.TestCase):
     ledger_version = 4
 
@@ -137,7 +151,19 @@ class AtVersion4(Upgrade, harness.TestCase):
 
     # ---- before the version is raised ----
 
-    def check_version_5_is_refused(self) -> None:
+    def check_version_7_is_refused(self, client: Client) -> None:
+        """A node of the previous release does not know the fields, and may get the request as the leader."""
+        refusals = {grpc.StatusCode.FAILED_PRECONDITION: "needs ledger version 7"}
+        if any(node.program is not HOLDFASTD for node in self.cluster.nodes):
+            refusals[grpc.StatusCode.INVALID_ARGUMENT] = "this node is older than the client"
+        for method, request in version_7_requests():
+            with self.subTest(method):
+                with self.assertRaises(grpc.RpcError) as refused:
+                    client.call(method, request)
+                self.assertIn(refused.exception.code(), refusals)
+                self.assertIn(refusals[refused.exception.code()], refused.exception.details())
+
+    def check_new_requests_are_refused(self) -> None:
         """Every node refuses every new request, whichever release it and the leader run."""
         before = self.ledger.call("GetStock", get_stock("probe")).stock
         for node in self.cluster.nodes:
@@ -149,11 +175,12 @@ class AtVersion4(Upgrade, harness.TestCase):
                         client.call(method, request)
                     self.assertEqual(refused.exception.code(), grpc.StatusCode.FAILED_PRECONDITION)
                     self.assertIn("cluster upgrade", refused.exception.details())
+            self.check_version_7_is_refused(client)
         self.assertEqual(self.ledger.call("GetStock", get_stock("probe")).stock, before)
         self.assertEqual([status.ledger_version for status in self.cluster.statuses()], [4, 4, 4])
 
     def check_mixed(self) -> None:
-        self.check_version_5_is_refused()
+        self.check_new_requests_are_refused()
         too_new = holdfast("cluster", "upgrade", "--to", released.LEDGER_VERSION + 1, endpoints=self.cluster.endpoints)
         self.assertNotEqual(too_new.returncode, 0)
         self.old("cluster", "verify")  # also compares the digests
@@ -170,7 +197,7 @@ class AtVersion4(Upgrade, harness.TestCase):
         for node in self.cluster.nodes:
             if node.program is not HOLDFASTD:
                 self.change_program(node, HOLDFASTD)
-        self.check_version_5_is_refused()
+        self.check_new_requests_are_refused()
 
     # ---- the released command line meets version 5 ----
 
@@ -231,6 +258,8 @@ class AtVersion4(Upgrade, harness.TestCase):
 
     def raise_and_finish(self, players: list[Player]) -> None:
         self.raise_version(self.cluster)
+        for method, request in version_7_requests():
+            self.call(method, request, pb.VERSION_MISMATCH)
         self.finish_stories(players)
         self.cause_version_5_results()
         self.check_old_reads()
