@@ -326,7 +326,7 @@ static void check_history_row(struct audit_run *run, struct level_totals *total,
         }
         return;
     }
-    if (!is_first && !moved && row->lots.len == 0) {
+    if (!is_first && !moved && row->lots.len == 0 && !details_change_shortfall(&row->details)) {
         audit_violation(
             run, "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64 " changes nothing",
             STOCK_KEY_ARGUMENTS(level), index);

@@ -9,7 +9,8 @@
  *   format 2  format 1, then backordered before and after i64
  *   format 3  format 2, then approved_by
  *   format 4  op u8, flags u8, the members in `numbers` (encoded as in sparse.h), a u16 mask of
- *             the members in `texts` that are not empty, then those texts
+ *             the members in `texts` that are not empty, then those texts. With the flag
+ *             ROW_SIGNED_DETAILS, the members in `details` precede those in `numbers`.
  *
  * From ledger version 4 on, every row is written in format 4.
  */
@@ -110,7 +111,7 @@ static void read_fixed(struct reader *in, uint8_t format, struct history_record 
 #define AT(member)       offsetof(struct history_record, member)
 #define QUANTITY(member) {AT(member), 0, LIMIT_QUANTITY}
 
-/* The order of both tables is part of the format: append only. */
+/* The order of these tables is part of the format: append only. */
 static const struct sparse_number numbers[] = {
     {AT(time_ms), 0, LIMIT_DUE_MS},
     QUANTITY(on_hand_before),
@@ -145,6 +146,12 @@ static const struct sparse_number numbers[] = {
     QUANTITY(short_dated_after),
 };
 
+static const struct sparse_number details[] = {
+    QUANTITY(details.shortfall_before),
+    QUANTITY(details.shortfall_after),
+    {AT(details.previous_basis_ms), 0, LIMIT_DUE_MS},
+};
+
 static const size_t texts[] = {
     AT(order_id),    AT(request_id), AT(actor),     AT(reason),   AT(remark),  AT(trace_id),
     AT(approved_by), AT(asked_by),   AT(import_id), AT(metadata), AT(channel), AT(lots),
@@ -156,8 +163,8 @@ enum {
     ROW_CROSSED_ZERO = 4,
     ROW_FORCED = 8,
     ROW_ONLY_QUOTA_UNITS = 16,
-    ROW_ORIGIN_SHIFT = 5, /* the bits above the flags are an enum history_origin */
-    ROW_FLAGS = ORIGIN_OUTSIDE << ROW_ORIGIN_SHIFT | 31
+    ROW_ORIGIN_SHIFT = 5, /* two bits are an enum history_origin */
+    ROW_SIGNED_DETAILS = 128,
 };
 
 static void write_sparse(struct buffer *out, const struct history_record *row)
@@ -169,7 +176,11 @@ static void write_sparse(struct buffer *out, const struct history_record *row)
                        (row->warehouse_disabled ? ROW_WAREHOUSE_DISABLED : 0) |
                        (row->crossed_zero ? ROW_CROSSED_ZERO : 0) | (row->forced ? ROW_FORCED : 0) |
                        (row->had_only_quota_units ? ROW_ONLY_QUOTA_UNITS : 0) |
-                       row->origin << ROW_ORIGIN_SHIFT));
+                       row->origin << ROW_ORIGIN_SHIFT |
+                       (row->details.is_stored ? ROW_SIGNED_DETAILS : 0)));
+    if (row->details.is_stored) {
+        sparse_write(out, row, details, SPARSE_COUNT(details));
+    }
     sparse_write(out, row, numbers, SPARSE_COUNT(numbers));
     /* Write a placeholder for the mask, and fill it in once the texts have been written. */
     size_t mask_at = out->len;
@@ -187,23 +198,27 @@ static void write_sparse(struct buffer *out, const struct history_record *row)
     out->data[mask_at + 1] = (uint8_t)(mask >> 8);
 }
 
-static inline void read_op_and_flags(struct reader *in, struct history_record *row)
+static inline void read_header(struct reader *in, struct history_record *row)
 {
     row->has_available = true;
     row->op = (enum history_op)read_enum(in, HISTORY_SET, HISTORY_KINDS - 1);
-    uint8_t flags = read_enum(in, 0, ROW_FLAGS);
+    uint8_t flags = read_u8(in);
     row->retired = (flags & ROW_RETIRED) != 0;
     row->warehouse_disabled = (flags & ROW_WAREHOUSE_DISABLED) != 0;
     row->crossed_zero = (flags & ROW_CROSSED_ZERO) != 0;
     row->forced = (flags & ROW_FORCED) != 0;
     row->had_only_quota_units = (flags & ROW_ONLY_QUOTA_UNITS) != 0;
-    row->origin = flags >> ROW_ORIGIN_SHIFT;
-    in->failed |= row->origin != ORIGIN_UNKNOWN && row->op != HISTORY_TRANSFER_IN;
+    row->origin = (flags >> ROW_ORIGIN_SHIFT) & 3;
+    in->failed |= row->origin > (row->op == HISTORY_TRANSFER_IN ? ORIGIN_OUTSIDE : ORIGIN_UNKNOWN);
+    if ((flags & ROW_SIGNED_DETAILS) != 0) {
+        row->details.is_stored = true;
+        sparse_read(in, row, details, SPARSE_COUNT(details));
+    }
 }
 
 static void read_sparse(struct reader *in, struct history_record *row)
 {
-    read_op_and_flags(in, row);
+    read_header(in, row);
     sparse_read(in, row, numbers, SPARSE_COUNT(numbers));
     unsigned mask = read_u16(in);
     in->failed = in->failed || mask >> SPARSE_COUNT(texts) != 0;
@@ -286,7 +301,7 @@ bool history_record_decode_numbers(struct bytes value, struct history_record *ro
     struct reader in = reader_of(value);
     if (read_u8(&in) == SPARSE_FORMAT) {
         *row = (struct history_record){0};
-        read_op_and_flags(&in, row);
+        read_header(&in, row);
         if (read_numbers_by_words(&in, row)) {
             return true;
         }

@@ -80,6 +80,7 @@ static void convert_history(const struct time_record *times, conversion convert,
 {
     record->time_ms = convert(times, record->time_ms);
     record->occurred_ms = convert(times, record->occurred_ms);
+    record->details.previous_basis_ms = convert(times, record->details.previous_basis_ms);
     record->confirmed_ms = convert(times, record->confirmed_ms);
 }
 

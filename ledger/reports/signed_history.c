@@ -50,6 +50,14 @@ static int64_t last_observation_ms(const struct stock_record *stock)
 
 /* ---- the shortfall ---- */
 
+/* Notes that observations without a row, dated up to observed_ms, may have changed the shortfall at
+ * any date up to last_ms. */
+static void doubt_shortfall(struct signed_history *history, int64_t last_ms, int64_t observed_ms)
+{
+    doubt(history, history->pass.short_since_ms, last_ms);
+    observation_times_add(&history->rowless, observed_ms);
+}
+
 /* Returns whether the newest observation in the stock record has no row, and was booked while
  * on_hand was 0 and by now_ms. Only a count stores when it was booked. */
 static bool find_rowless_observation(const struct signed_pass *pass, int64_t now_ms,
@@ -70,37 +78,63 @@ static void settle_shortfall(struct signed_history *history, int64_t actual, int
 {
     struct signed_pass *pass = &history->pass;
     int64_t units = pass->shortfall - actual;
-    int64_t zero_ms = date_of(history, pass->zero_since);
     enum movement_cause cause;
     struct change_time time;
+    int64_t observed_ms = smaller(now_ms, last_observation_ms(pass->stock));
     pass->shortfall = actual;
-    if (units == 0) {
+    /* A shortfall that no row shows may also have ended without one. */
+    if (units == 0 && !(pass->may_be_short && observed_ms > pass->observed.occurred_ms)) {
         return;
     }
-    if (find_rowless_observation(pass, now_ms, &cause, &time)) {
+    if (units < 0) {
+        pass->short_since_ms = smaller(pass->short_since_ms, date_of(history, pass->zero_since));
+    }
+    bool is_found = find_rowless_observation(pass, now_ms, &cause, &time);
+    if (is_found) {
         post(history, cause, units, time);
-        if (cause == CAUSE_sets || pass->is_shortfall_purged) {
-            /* Feeds are frequent, so an earlier one may have made a part of the correction. */
-            doubt(history, date_of(history, pass->short_since), date_of(history, time));
-        }
     } else if (units < 0 && pass->is_zero_since_observed) {
         /* A late observation found fewer units than have left since. */
         post(history, pass->observed_cause, units, pass->observed);
     } else {
         post(history, CAUSE_offsets, units, units > 0 ? pass->last_rise : pass->zero_since);
-        doubt(history, zero_ms, smaller(now_ms, last_observation_ms(pass->stock)));
     }
+    /* Several observations may share the correction, and a set may have been booked late. */
+    bool may_be_late =
+        !history->by_occurred && !pass->is_shortfall_purged && !(is_found && cause == CAUSE_counts);
+    int64_t booked_ms = larger(observed_ms, smaller(now_ms, pass->stock->updated_ms));
+    doubt_shortfall(history, may_be_late ? booked_ms : observed_ms, observed_ms);
+}
+
+/* Returns the shortfall that counts. Ledger version 4 could leave one beside units on hand. */
+static int64_t shortfall_at(int64_t on_hand, int64_t shortfall)
+{
+    return on_hand > 0 ? 0 : shortfall;
+}
+
+/* Takes the shortfall that a row states as the one before it. */
+static void accept_shortfall(struct signed_history *history, int64_t stated, int64_t now_ms,
+                             int64_t observed_ms)
+{
+    struct signed_pass *pass = &history->pass;
+    if (pass->is_shortfall_purged && observed_ms <= history->purged_ms) {
+        pass->shortfall = stated; /* the difference arose in the purged rows */
+    }
+    settle_shortfall(history, stated, now_ms - 1);
+    pass->is_shortfall_purged = false;
+    pass->may_be_short = false;
 }
 
 /* Updates what is known about the time since on_hand became 0. */
-static void note_on_hand(struct signed_pass *pass, int64_t before, struct change_time time)
+static void note_on_hand(struct signed_history *history, int64_t before, struct change_time time)
 {
+    struct signed_pass *pass = &history->pass;
     if (pass->on_hand > 0) {
         pass->is_zero_since_observed = false;
         pass->is_shortfall_purged = false;
+        pass->may_be_short = false;
     } else if (before > 0) {
         pass->zero_since = time;
-        pass->short_since = time;
+        pass->short_since_ms = date_of(history, time);
     }
 }
 
@@ -134,9 +168,10 @@ static bool is_offset(struct signed_history *history)
 }
 
 /* By occurrence, an offset takes effect at the first observation that included the movement. */
-static void post_offset(struct signed_history *history)
+static void post_offset(struct signed_history *history, int64_t units)
 {
     struct signed_pass *pass = &history->pass;
+    const struct observation_times *rowless = &history->rowless;
     const struct observation_times *observations = &history->observations;
     struct change_time time = pass->group.time;
     int64_t movement_ms = time.occurred_ms;
@@ -146,17 +181,35 @@ static void post_offset(struct signed_history *history)
         int64_t basis_ms = stock_basis_ms(pass->stock);
         pass->wanted_ms = smaller(pass->wanted_ms, movement_ms);
         if (at == 0 && pass->has_opening) {
-            report_add(&pass->opening_changes[CAUSE_offsets], pass->group.corrected);
+            report_add(&pass->opening_changes[CAUSE_offsets], units);
             return;
         }
         time.occurred_ms = at < observations->count  ? observations->items[at]
                            : movement_ms <= basis_ms ? smaller(basis_ms, time.booked_ms)
                                                      : time.booked_ms;
-        if (at == observations->count || movement_ms <= history->purged_ms) {
+        uint32_t gap = observation_times_find(rowless, movement_ms);
+        if (at == observations->count || movement_ms <= history->purged_ms ||
+            (gap < rowless->count && rowless->items[gap] <= time.occurred_ms)) {
             doubt(history, movement_ms, time.occurred_ms);
         }
     }
-    post(history, CAUSE_offsets, pass->group.corrected, time);
+    post(history, CAUSE_offsets, units, time);
+}
+
+/* The part of the group's correction that did not go to the shortfall is an offset. */
+static void post_stated_correction(struct signed_history *history)
+{
+    struct signed_pass *pass = &history->pass;
+    const struct movement_group *group = &pass->group;
+    int64_t before = shortfall_at(group->on_hand_before, group->details.shortfall_before);
+    int64_t after = shortfall_at(pass->on_hand, group->details.shortfall_after);
+    int64_t offset = group->corrected;
+    accept_shortfall(history, before, group->time.booked_ms, last_observation_ms(pass->stock));
+    pass->shortfall = after;
+    report_add(&offset, before - after);
+    if (offset != 0) {
+        post_offset(history, offset);
+    }
 }
 
 static void end_group(struct signed_history *history)
@@ -166,19 +219,28 @@ static void end_group(struct signed_history *history)
     if (group->index == 0) {
         return;
     }
-    if (group->corrected != 0 && is_offset(history)) {
-        post_offset(history);
+    if (group->details.is_stored) {
+        post_stated_correction(history);
+    } else if (group->corrected != 0 && is_offset(history)) {
+        post_offset(history, group->corrected);
     } else {
         if (group->corrected > 0) {
-            pass->short_since = pass->shortfall == 0 ? group->time : pass->short_since;
+            int64_t date_ms = date_of(history, group->time);
+            bool is_first =
+                pass->shortfall == 0 && !pass->may_be_short && !pass->is_shortfall_purged;
+            pass->short_since_ms = is_first ? date_ms : smaller(pass->short_since_ms, date_ms);
             pass->last_rise = group->time;
+        } else if (group->corrected < 0 && pass->on_hand == 0 &&
+                   group->time.occurred_ms <= last_observation_ms(pass->stock)) {
+            /* A late arrival may instead have been offset by an observation without a row. */
+            doubt(history, group->time.occurred_ms, group->time.booked_ms);
         }
         report_add(&pass->shortfall, group->corrected);
     }
     if (pass->on_hand > 0 || pass->shortfall < 0) {
         settle_shortfall(history, 0, group->time.booked_ms);
     }
-    note_on_hand(pass, group->on_hand_before, group->time);
+    note_on_hand(history, group->on_hand_before, group->time);
     pass->group.index = 0;
 }
 
@@ -223,6 +285,15 @@ static void add_to_group(struct signed_history *history, const struct history_re
         report_add(&pass->group.corrected, units);
         return;
     }
+    if (row->details.is_stored) {
+        if (!pass->group.details.is_stored) {
+            pass->group.details = row->details;
+        }
+        pass->group.details.shortfall_after = row->details.shortfall_after;
+    }
+    if (units < 0) {
+        pass->last_departure_ms = larger(pass->last_departure_ms, time.occurred_ms);
+    }
     report_add(&pass->group.moved, units);
     if (post(history, cause_of(row), units, time) && row->op == HISTORY_ADJUST) {
         movement_summary_add_reason(&history->summary, row->reason, units);
@@ -231,14 +302,58 @@ static void add_to_group(struct signed_history *history, const struct history_re
 
 /* ---- observations and undos ---- */
 
+/* Notes the observation before the row's, unless that has a row itself. An undone observation
+ * includes no movement that is booked later, so an undo drops it. */
+static void add_previous_observation(struct signed_history *history,
+                                     const struct history_record *row, struct change_time time)
+{
+    struct observation_times *observations = &history->observations;
+    int64_t previous_ms = smaller(row->details.previous_basis_ms, time.occurred_ms);
+    if (row->op == HISTORY_CORRECTION) {
+        observations->count = (uint32_t)larger(
+            observation_times_find(observations, previous_ms + 1), history->pass.has_opening);
+    }
+    if (previous_ms > NEVER_OBSERVED_MS &&
+        observation_times_find(observations, previous_ms) == observations->count) {
+        observation_times_add(observations, previous_ms);
+        observation_times_add(&history->rowless, previous_ms);
+    }
+}
+
+/* Takes an observation or undo that states neither the shortfall it replaced nor the one it left.
+ */
+static void doubt_observation(struct signed_history *history, const struct history_record *row,
+                              struct change_time time)
+{
+    struct signed_pass *pass = &history->pass;
+    /* Nothing confirms that the shortfall lasted until now. */
+    if (pass->shortfall > 0 || pass->is_shortfall_purged || pass->may_be_short) {
+        doubt_shortfall(history, history->by_occurred ? time.occurred_ms : time.booked_ms,
+                        time.occurred_ms);
+    }
+    pass->may_be_short = false;
+    if (row->on_hand_after == 0) {
+        pass->wanted_ms = smaller(pass->wanted_ms, time.occurred_ms);
+        pass->may_be_short = pass->last_departure_ms > time.occurred_ms;
+    }
+}
+
 static void add_observation(struct signed_history *history, const struct history_record *row,
                             struct change_time time)
 {
     struct signed_pass *pass = &history->pass;
     bool creates_level = !pass->has_rows && row->time_ms == pass->stock->created_ms;
     end_group(history);
+    if (row->details.is_stored) {
+        accept_shortfall(history, shortfall_at(row->on_hand_before, row->details.shortfall_before),
+                         time.booked_ms, row->details.previous_basis_ms);
+        add_previous_observation(history, row, time);
+    } else {
+        doubt_observation(history, row, time);
+    }
+    int64_t shortfall = shortfall_at(row->on_hand_after, row->details.shortfall_after);
     int64_t units = row->on_hand_after - row->on_hand_before;
-    report_add(&units, pass->shortfall);
+    report_add(&units, pass->shortfall - shortfall);
     if (row->op != HISTORY_CORRECTION) {
         observation_times_add(&history->observations, time.occurred_ms);
     }
@@ -248,19 +363,14 @@ static void add_observation(struct signed_history *history, const struct history
     } else {
         post(history, cause_of(row), units, time);
     }
-    /* Nothing confirms that the shortfall lasted until now. */
-    if (pass->shortfall > 0 || pass->is_shortfall_purged) {
-        doubt(history, pass->is_shortfall_purged ? 0 : date_of(history, pass->short_since),
-              date_of(history, time));
-    }
     pass->on_hand = row->on_hand_after;
-    pass->shortfall = 0;
+    pass->shortfall = shortfall;
     pass->is_shortfall_purged = false;
     pass->observed = time;
     pass->observed_cause = cause_of(row);
     pass->is_zero_since_observed = pass->on_hand == 0;
     pass->zero_since = time;
-    pass->short_since = time;
+    pass->short_since_ms = date_of(history, time);
 }
 
 /* ---- a pass ---- */
@@ -272,6 +382,7 @@ void signed_history_begin(struct signed_history *history, const struct stock_rec
     from_ms = stock->created_ms < from_ms ? from_ms : 0;
     movement_summary_clear(&history->summary);
     history->observations.count = 0;
+    history->rowless.count = 0;
     history->pass = (struct signed_pass){
         .stock = stock,
         .from_ms = from_ms,
@@ -310,7 +421,7 @@ bool signed_history_add(struct signed_history *history, const struct history_rec
     bool is_undo = row->op == HISTORY_CORRECTION && row->import_id.len != 0;
     if (row->op == HISTORY_SET || row->op == HISTORY_COUNT || is_undo) {
         add_observation(history, row, time);
-    } else if (row->on_hand_after != row->on_hand_before) {
+    } else if (row->on_hand_after != row->on_hand_before || row->details.is_stored) {
         add_to_group(history, row, time);
     }
     pass->has_rows = true;
@@ -322,9 +433,8 @@ bool signed_history_end(struct signed_history *history, int64_t *wanted_ms)
 {
     struct signed_pass *pass = &history->pass;
     struct movement_summary *summary = &history->summary;
-    /* Ledger version 4 could leave a shortfall beside units on hand. It does not count. */
     int64_t shortfall =
-        pass->has_stopped || pass->stock->on_hand > 0 ? 0 : pass->stock->observed.shortfall;
+        pass->has_stopped ? 0 : shortfall_at(pass->stock->on_hand, pass->stock->observed.shortfall);
     if (!pass->has_rows && !pass->has_stopped) {
         if (last_observation_ms(pass->stock) < history->since_ms) {
             pass->shortfall = shortfall; /* nothing has changed since the period began */
@@ -352,4 +462,5 @@ void signed_history_free(struct signed_history *history)
 {
     movement_summary_clear(&history->summary);
     free(history->observations.items);
+    free(history->rowless.items);
 }

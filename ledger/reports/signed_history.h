@@ -2,19 +2,22 @@
  * signed_history.h - sums the changes of one stock level's signed quantity, which is on_hand less
  * the shortfall, in a period.
  *
- * History rows have only on_hand, so the shortfall is reconstructed from them:
+ * From ledger version 7 on, each change of the shortfall has a row that states it (struct
+ * signed_details). Earlier rows have only on_hand, so the shortfall is reconstructed from them:
  * - While on_hand is positive, there is none.
  * - A movement's row has its full amount, and CORRECTION rows beside it keep on_hand from going
  *   below zero or repay the shortfall (commands/stock/movement.h). Unless they offset a late
  *   movement, they are changes of the shortfall, and not of the signed quantity.
  * - An observation replaces the shortfall, so its correction includes the shortfall.
  *
- * An observation that leaves on_hand unchanged writes no row, although it may change the shortfall.
- * That shows when a movement next makes on_hand positive, or in the stock record, unless another
- * observation comes first. If the time of such a change is unknown and matters to the period, the
- * summary is marked as estimated.
+ * Before version 7, an observation that left on_hand unchanged wrote no row, even if it changed the
+ * shortfall. That shows when a movement next makes on_hand positive, or in the stock record, unless
+ * another observation comes first. If the time of such a change is unknown and matters to the
+ * period, the summary is marked as estimated.
  *
- * By occurrence, changes take effect at the times that occurrence.h describes.
+ * By occurrence, changes take effect at the times that occurrence.h describes. An observation that
+ * changes nothing has no row at any version, and only the last of a series is known. If one of them
+ * may have been the first to include a late movement, the time of the offset is unknown too.
  *
  * The date of a change never depends on the period, so one period's closing quantity is the next
  * one's opening quantity. That can require rows from before the period; see signed_history_end.
@@ -38,6 +41,7 @@ struct movement_group {
     int64_t on_hand_before;
     int64_t moved;
     int64_t corrected;
+    struct signed_details details; /* of all its movements */
 };
 
 /* The state of one pass over a stock level's rows. */
@@ -51,10 +55,12 @@ struct signed_pass {
     int64_t shortfall;
     int64_t after_period; /* the sum of the changes after the period */
     struct movement_group group;
-    struct change_time zero_since;  /* when on_hand became 0 */
-    struct change_time short_since; /* when the shortfall began, or else zero_since */
-    struct change_time last_rise;   /* of the shortfall */
-    bool is_shortfall_purged;       /* on_hand has been 0 since the end of the purged history */
+    struct change_time zero_since; /* when on_hand became 0 */
+    int64_t short_since_ms; /* the earliest date of a change that may have caused the shortfall */
+    int64_t last_departure_ms; /* the latest time at which units left */
+    bool may_be_short;         /* a late observation may have left a shortfall that no row shows */
+    struct change_time last_rise; /* of the shortfall */
+    bool is_shortfall_purged;     /* on_hand has been 0 since the end of the purged history */
     /* The last observation or undo that has a row, and whether on_hand has been 0 ever since. */
     struct change_time observed;
     enum movement_cause observed_cause;
@@ -76,7 +82,8 @@ struct signed_history {
     int64_t purged_ms;       /* rows up to this time may have been purged */
     struct movement_summary summary;       /* the output; the caller may take it, and leave zeros */
     struct observation_times observations; /* the caller limits their number */
-    struct signed_pass pass;               /* private */
+    struct observation_times rowless; /* likewise; observations without a row may precede these */
+    struct signed_pass pass;          /* private */
 };
 
 /* Begins a pass over the rows that were booked at or after from_ms, which is 0 for all rows. */

@@ -189,6 +189,13 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            same_signed("had_only_quota_units", a->had_only_quota_units, b->had_only_quota_units,
                        difference) &&
            same_signed("origin", a->origin, b->origin, difference) &&
+           same_signed("is_stored", a->details.is_stored, b->details.is_stored, difference) &&
+           same_signed("shortfall_before", a->details.shortfall_before, b->details.shortfall_before,
+                       difference) &&
+           same_signed("shortfall_after", a->details.shortfall_after, b->details.shortfall_after,
+                       difference) &&
+           same_signed("previous_basis_ms", a->details.previous_basis_ms,
+                       b->details.previous_basis_ms, difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
            lots_equal(a->lots, b->lots, difference) &&
            same_signed("blocked_before", a->blocked_before, b->blocked_before, difference) &&

@@ -448,7 +448,10 @@ static void undo_level(struct model *model, const struct ledger_command *command
     struct stock_record wanted = withdrawn.stock;
     struct moved by = withdrawn.by;
     by.occurred_ms = model->time_ms;
-    bool corrects = balance_has_row(by);
+    by.details = (struct signed_details){true, before.observed.shortfall, wanted.observed.shortfall,
+                                         stock_basis_ms(&wanted)};
+    bool corrects =
+        balance_has_row(by) || (model_version(model) >= 7 && details_change_shortfall(&by.details));
     bool retires = wanted.retired != before.retired;
     restore_policies(model, stock, level, &wanted);
     wanted.retired = before.retired;

@@ -114,6 +114,11 @@ void movements_write(struct model *model, const struct booking *booking, struct 
         balance_add(outcome->shown, -1, balance_add(start, 1, booking->by)),
     };
     rows[booking->by.on_hand < 0 ? 0 : 2].lots = lots_move(model, booking, outcome);
+    if (rows[0].on_hand + rows[2].on_hand != 0 ||
+        now.observed.shortfall != outcome->observed.shortfall) {
+        rows[1].details =
+            (struct signed_details){true, now.observed.shortfall, outcome->observed.shortfall, 0};
+    }
     int last = balance_has_row(rows[2]) ? 2 : 1;
     for (int i = balance_has_row(rows[0]) ? 0 : 1; i <= last; i++) {
         bool is_correction = i != 1;

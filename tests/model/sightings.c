@@ -219,7 +219,11 @@ static void book(struct model *model, const struct ledger_command *command, stru
     struct stock *stock = state_stock(model, sku, warehouse);
     struct stock_record now = state_record(model, sku, warehouse);
     bool is_count = command->kind == LEDGER_POST_COUNT;
-    bool has_row = stock == NULL || balance_has_row(plan->change);
+    const struct signed_details details = {true, now.observed.shortfall,
+                                           plan->balance.observed.shortfall,
+                                           stock != NULL ? stock_basis_ms(&now) : 0};
+    bool has_row = stock == NULL || balance_has_row(plan->change) ||
+                   (model_version(model) >= 7 && details_change_shortfall(&details));
     bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;
     int64_t previous_ms = stock != NULL ? stock_observed_ms(&now) : 0;
     now.observed = observed_after(sighting, plan, is_unchanged_feed_row, &now);
@@ -253,6 +257,7 @@ static void book(struct model *model, const struct ledger_command *command, stru
         bool needs_time = sighting->time_ms != model->time_ms || command->approved_by.len != 0 ||
                           !is_plain(&now.observed);
         by.occurred_ms = needs_time ? sighting->time_ms : 0;
+        by.details = details;
         by.observed = &now.observed;
         by.allowance = &now.allowance;
         state_write_row(model, sku, warehouse, is_count ? HISTORY_COUNT : HISTORY_SET, by,

@@ -438,6 +438,9 @@ void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, 
     change->row = make_row(model, op, &now, order_id, command);
     change->row.occurred_ms = by.occurred_ms;
     change->row.confirmed_ms = by.confirmed_ms;
+    if (model_version(model) >= 7) {
+        change->row.details = by.details;
+    }
     change->row.on_hand_after += by.on_hand;
     change->row.reserved_after += by.reserved;
     change->row.backordered_after += by.backordered;

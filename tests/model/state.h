@@ -500,8 +500,9 @@ struct moved {
     int64_t confirmed_ms;                    /* of the order, from version 5 on */
     struct departure *departure;             /* receives the unmatched units */
     struct bytes lots;
-    struct bytes *line_lots; /* of the order or transfer line, or NULL */
-    bool comes_back;         /* to the stock level that the units left */
+    struct bytes *line_lots;       /* of the order or transfer line, or NULL */
+    bool comes_back;               /* to the stock level that the units left */
+    struct signed_details details; /* ignored before version 7 */
 };
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command);

@@ -264,6 +264,7 @@ static void fix_change(const struct leap *rewind, struct change *change)
     fix(rewind, &change->row.time_ms);
     fix(rewind, &change->row.occurred_ms);
     fix(rewind, &change->row.confirmed_ms);
+    fix(rewind, &change->row.details.previous_basis_ms);
     fix_stock(rewind, &change->after);
 }
 

@@ -45,6 +45,15 @@ class Case(unittest.TestCase):
     def open(self, *arguments):
         self.ledger = Ledger(DRIVER, *arguments)
         self.addCleanup(self.ledger.close)
+        self.version = 3 if arguments else 7
+
+    def upgrade(self, version):
+        self.ledger.send(f"raise {version}")
+        self.version = version
+
+    def open_at_version_6(self):
+        self.open("released")
+        self.upgrade(6)
 
     def book(self, day, *steps):
         for step in (f"at {START + round(day * DAY)}", *steps):
@@ -125,22 +134,75 @@ class Examples(Case):
             "adjust A +10": {"adjustments": 10, "closing": 7},
             "adjust A +1": {"adjustments": 1, "closing": -2},
             "set A 4": {"sets": 7, "closing": 4},
-            "open c,submit c A=0,post c": {"counts": 3},  # writes no history row
+            "open c,submit c A=0,post c": {"counts": 3},
+            "set A 0": {"sets": 3},
             "tick": {"closing": -3},
         }
-        for (ending, figures), by_occurred in itertools.product(endings.items(), (False, True)):
-            with self.subTest(ending, by_occurred=by_occurred):
-                self.open()
+        for (ending, figures), by_occurred, is_old in itertools.product(endings.items(), (False, True), (False, True)):
+            with self.subTest(ending, by_occurred=by_occurred, is_old=is_old):
+                (self.open_at_version_6 if is_old else self.open)()
                 self.book(1, "set A 2")
                 self.book(2, "sell o A=5 force")
                 self.book(65, *ending.split(","))
                 months = [self.row(day, day + 30, byOccurred=by_occurred) for day in (0, 30, 60)]
-                # A set could have replaced the shortfall earlier, with a quantity of 0 and so without a history row.
-                self.assertEqual([month.pop("estimatedLevels", 0) for month in months], ["sets" in figures] * 3)
+                # In older history, an observation of 0 units could have replaced the shortfall earlier, without a row.
+                is_estimated = is_old and ("sets" in figures or "counts" in figures)
+                self.assertEqual([month.pop("estimatedLevels", 0) for month in months], [is_estimated] * 3)
                 self.assertEqual(months[0], {"sets": 2, "sales": -5, "closing": -3})
                 self.assertEqual(months[1:], [{"opening": -3, "closing": -3}, {"opening": -3} | figures])
 
+    def closings(self, **request):
+        """Of A in three months; ~ marks an estimate."""
+        self.book(100)
+        rows = (self.row(day, day + 30, **request) for day in (0, 30, 60))
+        return " ".join(f"{row.get('closing', 0)}{'~' * row.get('estimatedLevels', 0)}" for row in rows)
+
+    def test_a_shortfall_that_only_observations_saw(self):
+        for sold, at_version_6 in ((5, "0~ 0~ 4~"), (7, "-1~ -1~ 4~")):
+            for is_old in (False, True):
+                (self.open_at_version_6 if is_old else self.open)()
+                self.book(1, "set A 6")
+                self.book(10, f"sell o A={sold} force")
+                self.book(11, "set A 2 as-of=-2d")
+                self.book(65, "set A 4")
+                for by_occurred in (False, True):
+                    expected = at_version_6 if is_old else f"{2 - sold} {2 - sold} 4"
+                    self.assertEqual(self.closings(byOccurred=by_occurred), expected)
+
+    def test_selling_out_is_no_estimate(self):
+        for open_ledger, by_occurred in itertools.product((self.open, self.open_at_version_6), (False, True)):
+            open_ledger()
+            self.book(1, "set A 6")
+            self.book(10, "sell o A=5")
+            self.book(11, "set A 0 as-of=-1h")
+            self.book(35, "set A 0", "set A 4")
+            self.book(36, "sell p A=4")
+            self.book(65, "set A 9 as-of=-1h")
+            self.assertEqual(self.closings(byOccurred=by_occurred), "0 0 9")
+
+    def test_an_undo_restores_a_shortfall(self):
+        self.book(1, "set A 2", "sell o A=5 force")
+        self.book(35, "set A 0 import=i")
+        self.book(65, "undo i")
+        self.book(95, "set A 4")
+        self.assertEqual([self.closings(), self.closings(byOccurred=True)], ["-3 0 -3"] * 2)
+
+    def test_an_undone_import_offsets_nothing(self):
+        self.book(1, "set A 10")
+        self.book(10, "set A 50 import=i", "undo i")
+        self.book(40, "set A 8")
+        self.book(50, "sell o A=2 occurred=-45d")
+        self.assertEqual(self.closings(byOccurred=True), "8 8 8")
+
+    def test_an_offset_belongs_to_an_observation_that_changed_nothing(self):
+        self.book(1, "set A 10")
+        self.book(10, "open c", "submit c A=10", "post c")
+        self.book(40, "set A 7")
+        self.book(50, "sell o A=2 occurred=-45d")
+        self.assertEqual(self.closings(byOccurred=True), "10 7 7")
+
     def test_a_shortfall_that_ended_at_an_unknown_time_is_marked(self):
+        self.open_at_version_6()
         self.book(1, "set A 2", "sell o A=5 force")
         self.book(35, "set A 0")
         self.book(36, "adjust A +10")
@@ -157,7 +219,7 @@ class Examples(Case):
         self.assertEqual(first, {"sets": 10, "sales": -2, "counts": -2, "offsets": 2, "closing": 8})
         self.assertEqual(second, {"opening": 8, "sets": -1, "closing": 7})
 
-    def test_a_period_in_purged_history_is_refused(self):
+    def replace_purged_shortfall(self):
         self.book(1, "settings history_retention=10d", "set A 10", "set B 1", "sell o A=1 B=3 force")
         self.book(1, *(f"set filler {units}" for units in range(1000)))  # rows are purged in batches
         self.book(15, "sell p A=2", "tick")
@@ -166,8 +228,15 @@ class Examples(Case):
         rows = self.rows(START + 2 * DAY, START + 16 * DAY)
         self.assertEqual(rows["A", 1], NOTHING | {"opening": 9, "sales": -2, "closing": 7})
         self.assertEqual(rows["B", 1], NOTHING | {"opening": -2, "closing": -2})
-        self.book(16, "set B 5")  # the shortfall is now neither in the history nor in the stock level
-        self.assertEqual(self.rows(START + 2 * DAY, START + 17 * DAY)["B", 1]["estimatedLevels"], 1)
+        self.book(16, "set B 5")
+        return self.rows(START + 2 * DAY, START + 17 * DAY)["B", 1]
+
+    def test_a_period_in_purged_history_is_refused(self):
+        self.assertEqual(self.replace_purged_shortfall(), NOTHING | {"opening": -2, "sets": 7, "closing": 5})
+
+    def test_older_history_loses_a_purged_shortfall(self):
+        self.open_at_version_6()
+        self.assertEqual(self.replace_purged_shortfall()["estimatedLevels"], 1)
 
 
 class Pages(Case):
@@ -220,8 +289,9 @@ class Stories(Case):
     """Small quantities and late reports, so that stock levels are often empty or below zero."""
 
     DAYS = 40
+    reserve = 0  # added to every observed quantity
 
-    def step(self, dice, now, sku, level, has_rowless):
+    def step(self, dice, now, sku, level, admits):
         late = dice.choice((0, 0, dice.randrange(1, 200) * HOUR + 1))
         late = late if now - late > START else 0
         units = dice.randint(1, 6)
@@ -233,21 +303,19 @@ class Stories(Case):
         elif choice < 0.55:
             self.ledger.send(f"ship t{now} {sku}={units} to=1 outside{when}")
             self.ledger.send(f"receive t{now}{when}")
-            level.move(Change("deliveries", units, now, now - late))
+            level.move(Change("deliveries" if self.version >= 7 else "unknownReceipts", units, now, now - late))
         elif choice < 0.8:
             units *= dice.choice((1, 1, -1))
             reason = dice.choice(("FOUND", "DAMAGE"))
             self.ledger.send(f"adjust {sku} {units:+} reason={reason}{' force' * (units < 0)}{when}")
             level.move(Change("adjustments", units, now, now - late, reason))
         elif now - late > level.observations[-1][0]:
-            self.observe(now, late, sku, level, units - 1, has_rowless)
+            self.observe(now, late, sku, level, self.reserve + units - 1, admits)
 
-    def observe(self, now, late, sku, level, units, has_rowless):
+    def observe(self, now, late, sku, level, units, admits):
         before = level.quantity_at(math.inf)
         after = before + units - level.quantity_at(now - late)
-        # Without the option, an observation changes on_hand, and so has a row. It leaves no shortfall either, which a
-        # second observation could replace before any row shows it.
-        if not has_rowless and (after < 0 or after == max(before, 0)):
+        if not admits(before, after, late):
             return
         is_count = not late and now % 2 == 0
         steps = f"open c{now},submit c{now} {sku}={units},post c{now}" if is_count else f"set {sku} {units}"
@@ -255,16 +323,19 @@ class Stories(Case):
             self.ledger.send(step + (f" as-of=-{late}ms" if late else ""))
         level.observe("counts" if is_count else "sets", units, now, now - late)
 
-    def tell(self, seed, has_rowless):
+    def tell(self, seed, admits, upgrade_day=math.inf):
+        """`admits` selects the observations, by the signed quantities before and after them and their delay."""
         dice = random.Random(seed)
         levels = {f"S{number:02}": Level() for number in range(40)}
-        self.book(0, *(f"set {sku} 3" for sku in levels))
+        self.book(0, *(f"set {sku} {self.reserve + 3}" for sku in levels))
         for level in levels.values():
-            level.observe("sets", 3, START, START)
+            level.observe("sets", self.reserve + 3, START, START)
         for now in sorted(dice.sample(range(START + 1, START + self.DAYS * DAY), 1500)):
             self.ledger.send(f"at {now}")
+            if now > START + upgrade_day * DAY and self.version < 7:
+                self.upgrade(7)
             sku = dice.choice(list(levels))
-            self.step(dice, now, sku, levels[sku], has_rowless)
+            self.step(dice, now, sku, levels[sku], admits)
         self.book(self.DAYS)
         return levels
 
@@ -282,21 +353,50 @@ class Stories(Case):
                     yield row, level.summary(since, until, by_occurred=by_occurred), where
             self.assertEqual(closings, {sku: level.quantity_at(math.inf) for sku, level in levels.items()})
 
-    def test_every_figure_is_exact_if_every_observation_has_a_row(self):
+    def test_every_figure_is_exact_unless_an_observation_changes_nothing(self):
         seen = collections.Counter()
-        for row, expected, where in self.compare(self.tell(1, has_rowless=False)):
-            self.assertEqual(row | {"estimatedLevels": 0}, expected, where)
-            seen.update(unmarked_shortfalls=row["closing"] < 0 and not row["estimatedLevels"])
+        for row, expected, where in self.compare(self.tell(1, lambda before, after, _: after != before)):
+            self.assertEqual(row, expected, where)
             seen.update(shortfalls=row["closing"] < 0, offsets=row["offsets"] != 0, counts=row["counts"] != 0)
         self.assertGreater(min(seen.values()), 100, seen)
 
-    def test_movements_are_exact_and_periods_join_in_any_case(self):
+    def test_only_the_date_of_an_offset_can_be_estimated(self):
         seen = collections.Counter()
-        for row, expected, where in self.compare(self.tell(2, has_rowless=True)):
+        for row, expected, where in self.compare(self.tell(2, lambda *_: True)):
+            is_marked = row["estimatedLevels"] and where[1]
+            unknown = ("opening", "offsets", "closing", "estimatedLevels") if is_marked else ()
+            self.assertEqual(row | {name: expected[name] for name in unknown}, expected, where)
+            seen["marked" if is_marked else "exact"] += 1
+        print("rows:", dict(seen))
+        self.assertTrue(0 < seen["marked"] < seen["exact"] / 20, seen)
+
+    def test_older_history_is_exact_or_marked(self):
+        def leaves_a_trace(before, after, late):
+            return max(before, 0) != max(after, 0) or (before != after and not late)
+
+        for seed, upgrade_day in ((12, math.inf), (4, 20)):
+            self.open_at_version_6()
+            seen = collections.Counter()
+            for row, expected, where in self.compare(self.tell(seed, leaves_a_trace, upgrade_day)):
+                known = MOVEMENTS if row["estimatedLevels"] else ("opening", *MOVEMENTS, "closing")
+                self.assertEqual(*([each[name] for name in known] for each in (row, expected)), where)
+                seen.update(marked=row["estimatedLevels"], exact=row["closing"] < 0 and not row["estimatedLevels"])
+            self.assertGreater(min(seen.values()), 10, seen)
+
+    def test_older_history_without_shortfalls_is_exact(self):
+        self.open_at_version_6()
+        self.reserve = 1000
+        for row, expected, where in self.compare(self.tell(5, lambda before, after, _: after != before)):
+            self.assertEqual(row, expected, where)
+
+    def test_movements_are_exact_and_periods_join_in_any_older_history(self):
+        self.open_at_version_6()
+        seen = collections.Counter()
+        for row, expected, where in self.compare(self.tell(2, lambda *_: True)):
             self.assertEqual(*([each[name] for name in (*MOVEMENTS, "reasons")] for each in (row, expected)), where)
             is_exact = row["closing"] == expected["closing"]
             seen["exact" if is_exact else "marked" if row["estimatedLevels"] else "unmarked"] += 1
-        print("closing quantities with observations that have no row:", dict(seen))
+        print("closing quantities at ledger version 6:", dict(seen))
 
 
 class RealOrders(Case):

@@ -184,7 +184,10 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
         *(posting->change.on_hand < 0 ? &lots_before : &lots_after) =
             ledger_book_lots(ledger, posting, plan);
     }
+    int64_t shortfall = stock->observed.shortfall;
     stock->observed = plan->observed;
+    const struct signed_details details = ledger_signed_details(ledger, stock, shortfall, 0);
+    bool is_corrected = plan->after.on_hand != before.on_hand + posting->change.on_hand;
 
     row.more_follows = true;
     write_correction(ledger, row, quantities_subtract(start, before), lots_before, time_ms);
@@ -195,6 +198,7 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
      * RESERVE row always gets that field. */
     bool restores_hold = posting->op == HISTORY_RESERVE;
     row.occurred_ms = plan->movement.is_late || restores_hold ? time_ms : 0;
+    row.details = is_corrected || details_change_shortfall(&details) ? &details : NULL;
     ledger_apply_posting(ledger, &row);
     write_correction(ledger, *posting, final_correction, lots_after, time_ms);
 

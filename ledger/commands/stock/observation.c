@@ -152,8 +152,8 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     assert(observation->change.on_hand == observation_correction(observation, stock));
     correction.change = observation->change;
     correction.lots = observation->lot_changes;
-    bool needs_history_row =
-        !quantities_are_zero(correction.change) || correction.lots.len != 0 || !slot->found;
+    int64_t shortfall = stock->observed.shortfall;
+    int64_t basis_ms = slot->found ? stock_basis_ms(stock) : 0;
     bool is_unchanged_feed_row =
         observation->is_feed && slot->found && !observation_changes(observation);
     if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
@@ -163,6 +163,10 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
         stock->observed = next_observed_state(ledger, stock, observation, is_unchanged_feed_row);
         correction.occurred_ms = observation->time_ms;
     }
+    const struct signed_details details = ledger_signed_details(ledger, stock, shortfall, basis_ms);
+    correction.details = &details;
+    bool needs_history_row = !quantities_are_zero(correction.change) || correction.lots.len != 0 ||
+                             !slot->found || details_change_shortfall(&details);
     if (stock->has_lots != 0 || observation->is_by_lot) {
         ledger_observe_lots(ledger, slot, observation);
     }

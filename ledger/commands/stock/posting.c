@@ -228,6 +228,9 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
         stock->version++;
     }
     row.confirmed_ms = posting->confirmed_ms;
+    if (posting->details != NULL) {
+        row.details = *posting->details;
+    }
     if (posting->occurred_ms != 0) {
         date_row(ledger, stock, &row, posting->occurred_ms);
     }

@@ -33,8 +33,9 @@ struct posting {
     struct departure *departure;
     struct bytes *line_lots; /* the lots of the order or transfer line, to be updated; or NULL */
     struct bytes lots;       /* the change of each lot, once chosen (lots/lot_movements.h) */
-    bool returns_to_source;  /* the units arrive in the stock level that they left */
-    bool from_outside;       /* the units are a supplier's delivery */
+    const struct signed_details *details; /* for the history row, or NULL */
+    bool returns_to_source;               /* the units arrive in the stock level that they left */
+    bool from_outside;                    /* the units are a supplier's delivery */
     /* True if the command will post to this stock level again. Alerts wait for the last posting. */
     bool more_follows;
 };
@@ -57,6 +58,21 @@ static inline enum posting_kind posting_kind(const struct posting *posting)
 static inline bool posting_has_lots(const struct posting *posting)
 {
     return posting->stock->record.has_lots != 0 || posting->lots.len != 0;
+}
+
+/* Returns the details for the row of a change that took the shortfall from `before` to its current
+ * value. */
+static inline struct signed_details ledger_signed_details(const struct ledger *ledger,
+                                                          const struct stock_record *stock,
+                                                          int64_t before, int64_t previous_basis_ms)
+{
+    if (!ledger_has(ledger, FEATURE_SIGNED_HISTORY)) {
+        return (struct signed_details){0};
+    }
+    return (struct signed_details){.is_stored = true,
+                                   .shortfall_before = before,
+                                   .shortfall_after = stock->observed.shortfall,
+                                   .previous_basis_ms = previous_basis_ms};
 }
 
 /* Returns whether no quantity is negative, on_hand and reserved are within LIMIT_QUANTITY, and the

@@ -251,7 +251,9 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
          * have replaced another pending SetStock, which the undo cannot bring back. */
         withdrawal.is_incomplete = before.observed.stale_ms >= stock_observed_ms(&before);
     }
-    bool corrects = withdrawal_corrects(&withdrawal);
+    const struct signed_details details = ledger_signed_details(
+        ledger, &level->record, before.observed.shortfall, stock_basis_ms(&level->record));
+    bool corrects = withdrawal_corrects(&withdrawal) || details_change_shortfall(&details);
     restore_policies(undo, level, &imported);
     save_edits(undo, level, &before, corrects);
     if (withdrawal.change.on_hand != 0) {
@@ -264,6 +266,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
                                               .op = HISTORY_CORRECTION,
                                               .change = withdrawal.change,
                                               .lots = withdrawal.lot_changes,
+                                              .details = &details,
                                               .command = undo->command,
                                               .occurred_ms = ledger_now_ms(ledger)});
     } else {

@@ -545,6 +545,23 @@ enum history_origin {
     ORIGIN_OUTSIDE,
 };
 
+/* What the movement report needs besides on_hand. From ledger version 7 on, it is in the row of
+ * each observation and undo. A movement's row has it if the shortfall changed, or on_hand changed
+ * by another amount than the movement's. It then covers the corrections beside that row too. */
+struct signed_details {
+    bool is_stored;
+    int64_t shortfall_before;
+    int64_t shortfall_after;
+    /* The time of the observation that a SET or COUNT replaced, or that an undo restored. That
+     * observation has no row if it changed nothing. */
+    int64_t previous_basis_ms;
+};
+
+static inline bool details_change_shortfall(const struct signed_details *details)
+{
+    return details->shortfall_before != details->shortfall_after;
+}
+
 struct history_record {
     uint64_t index;
     uint32_t sub;
@@ -597,6 +614,7 @@ struct history_record {
     int64_t blocked_after;
     int64_t short_dated_before;
     int64_t short_dated_after;
+    struct signed_details details;
 };
 
 /* ---- all quantities at once ---- */

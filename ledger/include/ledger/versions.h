@@ -162,6 +162,9 @@ enum ledger_feature {
     FEATURE_RECEIPT_ORIGIN = 7,
     /* A return or transfer into a new stock level, or an approval, could undo a retirement. */
     FEATURE_INHERITED_RETIREMENT = 7,
+    /* History rows did not store shortfalls. An observation or undo that changed only the shortfall
+     * wrote no row. */
+    FEATURE_SIGNED_HISTORY = 7,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

@@ -26,6 +26,7 @@ struct diary {
         agreed_ms[MAX_SHELVES]; /* the newest observation that its history row does not explain */
     int64_t basis_ms[MAX_SHELVES];
     bool is_past_inexact[MAX_SHELVES];
+    bool has_been_short[MAX_SHELVES];
     int64_t blocked[MAX_SHELVES];
     bool is_past_block_inexact[MAX_SHELVES];
 };
@@ -70,18 +71,18 @@ static bool has_had_blocked_lot(struct shop *shop, const struct shelf *shelf)
     return has_any;
 }
 
-static bool hides_units(const struct stock_record *stock)
+static bool hides_marks(const struct stock_record *stock)
 {
-    bool hides = stock->observed.shortfall != 0;
+    bool hides = false;
     for (size_t i = 0; i < STOCK_MARK_COUNT; i++) {
         hides |= (stock->observed.marks[i].hidden | stock->observed.marks[i].assumed) != 0;
     }
     return hides;
 }
 
-/* The history shows neither a shortfall, nor hidden marks, nor an observation that changed nothing,
- * nor the units that one stated as marked or left out. If one of them mattered, a report can only
- * estimate the stock level's past quantities. */
+/* The history shows neither hidden marks, nor an observation that changed nothing, nor the units
+ * that one stated as marked or left out. If one of them mattered, a report can only estimate the
+ * stock level's past quantities. Only the movement report reads shortfalls. */
 static void after_command(struct shop *shop, const struct request *request,
                           const struct reply *reply)
 {
@@ -110,8 +111,9 @@ static void after_command(struct shop *shop, const struct request *request,
         diary->version[at] = stock.version;
         diary->basis_ms[at] = stock_basis_ms(&stock);
 
+        diary->has_been_short[at] |= stock.observed.shortfall != 0;
         diary->is_past_inexact[at] |=
-            hides_units(&stock) || (has_rows && command->occurred_at_ms != 0 &&
+            hides_marks(&stock) || (has_rows && command->occurred_at_ms != 0 &&
                                     command->occurred_at_ms <= diary->agreed_ms[at]);
     }
 }
@@ -208,6 +210,7 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
     bool has_new_shelf = false;
     bool knows_blocked_units = !shop_has_trait(shop, LOTS) || shop_has_trait(shop, TRUE_LOTS);
     bool is_past_inexact = false;
+    bool has_been_short = false;
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         if (shelf->warehouse == request->warehouse &&
             bytes_begin_with(shelf->sku, request->sku_prefix)) {
@@ -218,6 +221,7 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
             story.sellable += part.sellable;
             story.average_on_hand += part.average_on_hand;
             has_new_shelf |= shelf->is_new;
+            has_been_short |= diary->has_been_short[shelf_index(shop, shelf)];
             knows_blocked_units &=
                 !shelf->has_unknown_marks &&
                 !(request->by_occurred && diary->is_past_block_inexact[shelf_index(shop, shelf)]);
@@ -227,6 +231,7 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
         }
     }
     compare_movements(shop, request, &story, is_past_inexact);
+    is_past_inexact |= request->by_occurred && has_been_short;
     struct report report = run_report(shop, *request);
     const struct report_figures *totals = &report.totals;
     expect(shop, request, "sold", (double)totals->sold, (double)story.sold);
@@ -252,7 +257,8 @@ static void compare_accuracy(struct shop *shop, struct report_request request)
     const struct diary *diary = shop->hooks.context;
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         if (shelf->warehouse == request.warehouse &&
-            diary->is_past_inexact[shelf_index(shop, shelf)]) {
+            (diary->is_past_inexact[shelf_index(shop, shelf)] ||
+             diary->has_been_short[shelf_index(shop, shelf)])) {
             return;
         }
     }

@@ -123,6 +123,16 @@ static const struct fixture_case cases[] = {
      "recall t => OK\n"
      "origins A@2 => unknown unknown outside warehouse outside warehouse\n"
      "origins A => warehouse\n"},
+    {"an observation that changes only the shortfall has a row from version 7 on",
+     "version 1\n"
+     "raise 6 => OK\n"
+     "sell o A=2 force => OK DEDUCTED\n"
+     "set A 0 => OK 0/0 v2\n"
+     "raise 7 => OK\n"
+     "sell p A=2 force => OK DEDUCTED\n"
+     "set A 0 => OK 0/0 v4\n"
+     "set A 0 => OK 0/0 v4\n"
+     "history A => CORRECTION(2,0) DEDUCT(0,0) CORRECTION(2,0) DEDUCT(0,0) SET(0,0)\n"},
     {"a return to a new stock level keeps a retired SKU off sale",
      "set A 10 => OK 10/0 v1\n"
      "set AB@2 1 => OK 1/0 v1\n"
