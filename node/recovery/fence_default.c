@@ -37,21 +37,41 @@ static bool is_decided(const struct node_options *options)
 
 /* ---- from a data directory ---- */
 
-static bool can_connect(const struct addrinfo *to)
+/* Returns 0 if the address accepts a connection, and otherwise errno. */
+static int try_connect(const struct addrinfo *to)
 {
     const struct timeval limit = {.tv_sec = CONNECT_SECONDS};
     int fd = socket(to->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0) {
-        return false;
+        return errno;
     }
     /* The send timeout also applies to connect(). */
     bool is_connected = setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) == 0 &&
                         connect(fd, to->ai_addr, to->ai_addrlen) == 0;
+    int cause = is_connected ? 0 : errno;
     close(fd);
-    return is_connected;
+    return cause;
 }
 
-/* A name that does not resolve proves nothing: DNS may be down, or this may be another network. */
+/* Returns true for the errors that a stopped node or machine causes. EINPROGRESS is the timeout. */
+static bool suggests_down(int cause)
+{
+    return cause == ECONNREFUSED || cause == EHOSTUNREACH || cause == EHOSTDOWN ||
+           cause == ETIMEDOUT || cause == EINPROGRESS;
+}
+
+static bool refuse_unchecked(const struct listed_member *member, const char *action,
+                             const char *cause, struct error *error)
+{
+    return error_set(error,
+                     "no cluster was created, because node %" PRIu64 " of the old cluster may "
+                     "still be running: cannot %s %s: %s. Run this in the nodes' network, "
+                     "or " EXPLICIT_CHOICE,
+                     member->id, action, member->address, cause);
+}
+
+/* A name that does not resolve proves nothing, and neither does a local error such as a missing
+ * route. One address of a name is enough, because a machine may lack IPv4 or IPv6. */
 static bool check_down(const struct listed_member *member, struct error *error)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
@@ -65,22 +85,22 @@ static bool check_down(const struct listed_member *member, struct error *error)
         code = getaddrinfo(address.host, port, &hints, &found);
     }
     if (code != 0) {
-        return error_set(error,
-                         "no cluster was created, because node %" PRIu64 " of the old cluster may "
-                         "still be running: cannot resolve %s: %s. Run this in the nodes' network, "
-                         "or " EXPLICIT_CHOICE,
-                         member->id, member->address, gai_strerror(code));
+        return refuse_unchecked(member, "resolve", gai_strerror(code), error);
     }
-    bool accepts = false;
-    for (const struct addrinfo *each = found; each != NULL && !accepts; each = each->ai_next) {
-        accepts = can_connect(each);
+    int cause = EADDRNOTAVAIL;
+    bool is_down = false;
+    for (const struct addrinfo *each = found; each != NULL && cause != 0; each = each->ai_next) {
+        cause = try_connect(each);
+        is_down |= suggests_down(cause);
     }
     freeaddrinfo(found);
-    return !accepts ||
-           error_set(error,
-                     "no cluster was created: node %" PRIu64 " of the old cluster still "
-                     "accepts connections at %s. " REPLACE_ADVICE,
-                     member->id, member->address);
+    if (cause == 0) {
+        return error_set(error,
+                         "no cluster was created: node %" PRIu64 " of the old cluster still "
+                         "accepts connections at %s. " REPLACE_ADVICE,
+                         member->id, member->address);
+    }
+    return is_down || refuse_unchecked(member, "connect to", strerror(cause), error);
 }
 
 bool fence_default_is_missing(const struct node_options *options, const struct member_list *members)

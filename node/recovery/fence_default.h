@@ -17,8 +17,8 @@
 bool fence_default_is_missing(const struct node_options *options,
                               const struct member_list *members);
 
-/* For --force-new-cluster. Fails if another of the old `members` accepts connections, or has a name
- * that does not resolve. */
+/* For --force-new-cluster. Fails if another of the old `members` accepts connections, or cannot be
+ * checked from this machine. */
 bool fence_default_for_directory(const struct node_options *options,
                                  const struct member_list *members, bool *fences,
                                  struct error *error);

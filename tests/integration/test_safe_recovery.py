@@ -3,6 +3,7 @@
 
 import json
 import re
+import shutil
 import socket
 
 import harness  # first: it finds grpcio and the stubs
@@ -174,16 +175,18 @@ class HostNames(DefaultCase):
     """The programs run without a network, and with a hosts file like Debian's on the machine db1."""
 
     def setUp(self):
-        hosts = WORK.new("hosts") / "hosts"
-        hosts.write_text("127.0.1.1 db1\n")
-        script = f'mount --bind {hosts} /etc/hosts && exec "$@"'
+        self.hosts = WORK.new("hosts") / "hosts"
+        self.hosts.write_text("127.0.1.1 db1\n")
+        script = f'mount --bind {self.hosts} /etc/hosts && exec "$@"'
         isolated = ["unshare", "--map-root-user", "--net", "--mount", "sh", "-c", script, "sh"]
         if run(*isolated, "true").returncode != 0:
             self.skipTest("mounting needs root and a mount namespace")
         self.data = WORK.new("node") / "data"
+        self.isolated = isolated
         self.holdfastd = [*isolated, harness.HOLDFASTD, "--data", self.data, "--id", 1]
 
-    def test_a_member_whose_name_does_not_resolve_may_be_running(self):
+    def force_command(self):
+        """Creates the directory of db1, whose peer is db2, and returns the command that recovers from it."""
         options = "--initial-cluster 1=db1:7071,2=db2:7071 --access off --tls off --memory 1GiB"
         options += " --peer-address 0.0.0.0:7071 --advertise-peer db1:7071"
         options += " --client-address 0.0.0.0:7070 --advertise-client db1:7070"
@@ -196,9 +199,23 @@ class HostNames(DefaultCase):
         node.wait(seconds(30))
 
         force = [*self.holdfastd, "--force-new-cluster", self.data.with_name("new")]
-        force += re.search(r"--confirm-data-loss \w+", self.expect(run(*force), 1).stdout)[0].split()
+        return force + re.search(r"--confirm-data-loss \w+", self.expect(run(*force), 1).stdout)[0].split()
+
+    def test_a_member_whose_name_does_not_resolve_may_be_running(self):
+        force = self.force_command()
         self.assertIn("cannot resolve db2:7071", self.expect(run(*force), 1).stderr)
         self.expect(run(*force, "--fence-predecessor", "on"))
+
+    def test_a_member_without_a_route_may_be_running(self):
+        force = self.force_command()
+        self.hosts.write_text("127.0.1.1 db1\n127.0.1.2 db2\n2001:db8::2 db2\n")
+        self.assertRegex(self.expect(run(*force), 1).stderr, "cannot connect to db2:7071.*--fence-predecessor")
+
+        # With the interface up, one of its addresses refuses the connection. The other still has no route.
+        if shutil.which("ip") is None:
+            self.skipTest("ip is not installed")
+        force[len(self.isolated) : len(self.isolated)] = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
+        self.assertIn("An old node is fenced", self.expect(run(*force)).stdout)
 
     def test_a_restore_does_not_trust_a_name_on_loopback(self):
         restore = [*self.holdfastd, "--restore", self.back_up(self.open_cluster(1)), "--peer-address", "db1:7071"]
