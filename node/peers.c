@@ -18,6 +18,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "core/membership/members.h"
 #include "fatal.h"
 #include "join/rejection.h"
 #include "requests/cluster_guard.h"
@@ -198,11 +199,15 @@ static void propagate_fence(struct peers *peers)
     core_set_fenced(peers->core, fence_is_set(&peers->fence));
 }
 
-static void on_met_successor(void *context, const struct transport_relative *node)
+/* A successor at the address of a member that never joined has not taken that member's place. It is
+ * a copy that ran there before `cluster add`, so it must not fence this cluster. */
+static void on_met_successor(void *context, uint64_t member_id,
+                             const struct transport_relative *node)
 {
     struct peers *peers = context;
     const struct fence_sighting sighting = sighting_of(peers, node, true);
-    fence_saw_successor(&peers->fence, &sighting, node->replaces_predecessor,
+    fence_saw_successor(&peers->fence, &sighting,
+                        node->replaces_predecessor && core_has_joined(peers->core, member_id),
                         peers->core->env.wall_ms(peers->core->env.context));
     propagate_fence(peers);
 }

@@ -231,20 +231,23 @@ static void note_wiped(struct peer *peer, const struct frame_content *answer)
 
 /* Reports a member that has moved to a successor cluster. A successor is a cluster that was
  * recovered from this node's cluster, either directly (is_direct) or through several recoveries
- * (succeeds_caller). */
+ * (succeeds_caller). An advertised address may be a mistake, so a successor there replaces this
+ * cluster only if the member has been reached there. */
 static void note_successor(struct peer *peer, const struct hello *theirs)
 {
     const struct transport_events *events = &peer->transport->events;
     bool is_direct = hello_is_successor(theirs, &peer->transport->self);
+    bool is_members_address = strcmp(peer->dialled_text, peer->address_text) == 0 ||
+                              strcmp(peer->dialled_text, peer->reached_text) == 0;
     if (events->met_successor != NULL && peer->is_member &&
         (is_direct || theirs->succeeds_caller)) {
         const struct transport_relative node = {
             .cluster_id = theirs->cluster_id,
             .node_id = theirs->node_id,
             .address = peer->dialled_text,
-            .replaces_predecessor = is_direct && theirs->replaces_predecessor,
+            .replaces_predecessor = is_direct && theirs->replaces_predecessor && is_members_address,
         };
-        events->met_successor(events->context, &node);
+        events->met_successor(events->context, peer->id, &node);
     }
 }
 
@@ -305,6 +308,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     marks_report_remembered(peer, &content->hello);
     enter_state(peer, DIAL_CONNECTED, NO_DEADLINE);
     peer->connected_ms = now_ms(peer);
+    snprintf(peer->reached_text, sizeof peer->reached_text, "%s", peer->dialled_text);
     peer->last_reason[0] = '\0';
     node_hosts_announce(peer); /* cannot fail: the queue holds at most the hello */
     peer->page_key = content->hello.page_key;

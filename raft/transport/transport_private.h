@@ -77,6 +77,7 @@ struct peer {
     /* Members only: the peer address from the member's hello. It differs from address_text if the
      * member has moved. */
     char advertised_text[LIMIT_ADDRESS_BYTES + 1];
+    char reached_text[LIMIT_ADDRESS_BYTES + 1]; /* address of the last established connection */
 
     /* The outgoing connection (dial.c). */
     enum dial_state state;

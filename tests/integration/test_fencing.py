@@ -40,6 +40,23 @@ class FencingCase(RecoveryCase):
         self.start_alone(new)
         return node
 
+    def stopped_standby(self, cluster: Cluster) -> str:
+        """Adds a standby, and stops it once it is registered. Returns its peer address."""
+        (leader,) = cluster.nodes
+        standby = cluster.new_node(2)
+        standby.start()
+        self.holdfast(cluster, "cluster", "add", 2, standby.peer_address)
+        read_log = leader.stubs.cluster.ReadLog
+        request = cluster_pb2.ReadLogRequest()
+        wait_until(lambda: len(read_log(request, timeout=seconds(30)).registrations) == 2, "no registration", 60)
+        standby.kill()
+        return standby.peer_address
+
+    def move(self, node: Node, address: str) -> None:
+        """Gives a stopped node another peer address."""
+        node.told = [address if word == node.peer_address else word for word in node.told]
+        node.peer_address = address
+
     def wait_fenced(self, nodes: list[Node]) -> None:
         wait_until(lambda: all(status(node).fenced for node in nodes), "the old nodes are not fenced", 60)
 
@@ -124,8 +141,12 @@ class Fencing(FencingCase):
         self.holdfast(old, "stock", "set", "MUG", 1)
         backup = WORK.new("backups") / "copy"
         self.holdfast(old, "backup", backup)
+        address = self.stopped_standby(old)
+        self.holdfast(old, "order", "reserve", "order-1", "MUG=1")
+        old.nodes[0].kill()
         new, _ = self.restored(backup, *REPLACE)
         joiner = new.new_node(2)
+        self.move(joiner, address)
         joiner.start()
         self.holdfast(new, "cluster", "add", 2, joiner.peer_address)
         wait_until((joiner.data / "replacement").exists, "the new node does not store the declaration", 60)
@@ -133,10 +154,7 @@ class Fencing(FencingCase):
         joiner.kill()
         joiner.start()
 
-        # No member of the old cluster has either address yet.
-        self.holdfast(old, "order", "reserve", "order-1", "MUG=1")
-        self.assertFalse(status(old.nodes[0]).fenced)
-        self.holdfast(old, "cluster", "add", 2, joiner.peer_address)
+        old.nodes[0].start()
         self.wait_fenced(old.nodes)
         self.assertIn("fenced", self.holdfast(old, "order", "deduct", "order-1", "--timeout", "2s", status=3).stderr)
         self.assertIn("fenced", self.holdfast(old, "stock", "get", "MUG", "--timeout", "2s", status=3).stderr)
@@ -155,13 +173,15 @@ class Fencing(FencingCase):
         self.holdfast(old, "stock", "set", "MUG", 1)
         backup = WORK.new("backups") / "copy"
         self.holdfast(old, "backup", backup)
-        new, _ = self.restored(backup, *REPLACE)
+        new = self.new_cluster(1)
+        new.nodes[0].peer_address = self.stopped_standby(old)
+        self.restore(backup, new.nodes[0], *REPLACE)
         limit = {"timeout": seconds(30)}
         stream = node.stubs.ledger.Watch(ledger_pb2.WatchRequest(from_oldest=True), **limit)
         next(stream)
         self.holdfast(old, "order", "reserve", "order-1", "MUG=1", "--ttl", "5s")
         overdue = time.monotonic() + 7
-        self.holdfast(old, "cluster", "add", 2, new.nodes[0].peer_address)
+        self.start_alone(new)
         self.wait_fenced(old.nodes)
         fenced = time.time()
         last_index = status(node).last_index
@@ -197,9 +217,7 @@ class Fencing(FencingCase):
         new = self.new_cluster(1)
         self.force(old.nodes.pop(), new, cluster_id, *REPLACE)
         joiner = new.new_node(4)
-        address = old.nodes.pop().peer_address
-        joiner.told = [address if word == joiner.peer_address else word for word in joiner.told]
-        joiner.peer_address = address
+        self.move(joiner, old.nodes.pop().peer_address)
         joiner.start()
         self.holdfast(new, "cluster", "add", 4, joiner.peer_address)
         wait_until((joiner.data / "replacement").exists, "the new node does not store the declaration", 60)

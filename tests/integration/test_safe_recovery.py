@@ -2,6 +2,7 @@
 """Recovery with default options: it fences the old cluster but never a healthy one, and revives no access unasked."""
 
 import json
+import operator
 import re
 import shutil
 import socket
@@ -13,9 +14,11 @@ import harness  # first: it finds grpcio and the stubs
 from archives import Archiver, read_archive, timelines
 from harness import WORK, seconds, wait_until
 from recovery import RecoveryCase, Shop, facts_of, run
-from test_fencing import FencingCase, status
+from test_fencing import REPLACE, FencingCase, status
 from test_node_identity import IdentityCase
 from test_restore import ArchiveCase
+
+from cluster import new_address
 
 PRUNING = ("--base-every", "1s", "--keep", "1s")
 
@@ -96,6 +99,26 @@ class OldMajorityReturns(DefaultCase):
         self.manual("Restoring from an archive", 1, values)
         self.assert_sells_once(old, self.start_alone(new))
 
+    def test_after_a_recovery_at_the_address_that_a_member_has_moved_to(self):
+        old = self.cluster_with_one_mug()
+        backup = self.back_up(old)
+        moved = self.stop_a_follower(old)
+        moved.peer_address = new_address()
+        moved.told = ["--peer-address", moved.peer_address]
+        others = [node for node in old.nodes if node is not moved]
+
+        def connections():
+            return [sum(event["peer"] == moved.id for event in node.log_events("peer-connected")) for node in others]
+
+        before = connections()
+        moved.start()
+        wait_until(lambda: all(map(operator.gt, connections(), before)), "the moved node is not reached", 60)
+        moved.kill()
+        new = self.cluster_at(moved)
+        self.restore(backup, new.nodes[0], *REPLACE)
+        self.start_alone(new)
+        self.wait_fenced(others)
+
 
 class HealthyMajority(DefaultCase):
     def test_a_mistaken_recovery_is_refused_while_the_shop_sells(self):
@@ -116,6 +139,27 @@ class HealthyMajority(DefaultCase):
             self.assertFalse(node.data.exists())
         shop.wait_more(10)
         self.assertFalse(any(status(each).fenced for each in old.nodes if each.running))
+
+    def test_a_copy_at_a_new_members_address_fences_nothing(self):
+        old = self.open_cluster(3)
+        copy, _ = self.restored(self.back_up(old), *REPLACE)
+        self.holdfast(old, "cluster", "add", 4, copy.nodes[0].peer_address)
+        self.assert_met_and_unfenced(old, "split-brain")
+
+    def test_a_copy_at_a_wrongly_advertised_address_fences_nothing(self):
+        old = self.open_cluster(3)
+        copy, _ = self.restored(self.back_up(old), *REPLACE)
+        wrong = self.stop_a_follower(old)
+        wrong.told = ["--peer-address", wrong.peer_address, "--advertise-peer", copy.nodes[0].peer_address]
+        before = len(wrong.log_events("peer-connected"))
+        wrong.start()
+        wait_until(
+            lambda: len({event["peer"] for event in wrong.log_events("peer-connected")[before:]}) == 2,
+            "the node does not advertise its address",
+            60,
+        )
+        wrong.kill()
+        self.assert_met_and_unfenced(old, "split-brain")
 
     def test_a_rehearsal_at_a_members_address_fences_nothing(self):
         old = self.open_cluster(3)

@@ -93,6 +93,19 @@ bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation
                      peer_id, registered, incarnation, peer_id);
 }
 
+bool core_has_joined(const struct core *core, uint64_t member_id)
+{
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    bool is_applied;
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].id == member_id && members[i].role == REPLICA_VOTER) {
+            return true; /* an initial member may be unregistered */
+        }
+    }
+    return find_registration(core, member_id, &is_applied) != 0;
+}
+
 /* Logs that a peer's messages are ignored, once per connection. */
 static void warn_ignored(struct core *core, struct known_incarnation *known, uint64_t registered)
 {

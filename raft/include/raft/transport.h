@@ -157,7 +157,7 @@ struct transport_events {
     /* Called, in addition to `refused`, when a node of a successor cluster answers at a member's
      * address. Only outgoing connections trigger it, so with TLS the other end has proved that it
      * is the member's host. May be NULL. Must not close the transport. */
-    void (*met_successor)(void *context, const struct transport_relative *node);
+    void (*met_successor)(void *context, uint64_t member_id, const struct transport_relative *node);
 };
 
 /* Starts listening and begins to dial the members. Blocks while it resolves a host name in the
