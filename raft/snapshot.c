@@ -154,11 +154,12 @@ bool replica_snapshot_at(struct replica *replica, uint64_t index, struct replica
 }
 
 static bool feed_snapshot(struct replica *replica, const struct replica_snapshot *snapshot,
-                          uint64_t *trim_up_to, struct error *error)
+                          bool keeps_log, uint64_t *trim_up_to, struct error *error)
 {
     size_t position = settled_position_at(replica, snapshot->index);
     struct entry *configuration = replica->settled[position];
-    uint64_t kept = replica->limits.trailing_entries;
+    uint64_t kept =
+        keeps_log ? snapshot->index + 1 - replica->first_index : replica->limits.trailing_entries;
     /* Keep fewer trailing entries if they would include damaged ones (replica_discard_entries). */
     if (snapshot->index > replica->discarded_index && replica->discarded_index != 0 &&
         snapshot->index - replica->discarded_index < kept) {
@@ -203,12 +204,14 @@ static bool feed_snapshot(struct replica *replica, const struct replica_snapshot
 }
 
 bool replica_snapshot_taken(struct replica *replica, const struct replica_snapshot *snapshot,
-                            uint64_t now_ms, uint64_t *trim_up_to, struct error *error)
+                            bool keeps_log, uint64_t now_ms, uint64_t *trim_up_to,
+                            struct error *error)
 {
     assert(replica_can_snapshot(replica));
     assert(snapshot->index > replica->snapshot.index && snapshot->index <= replica->applied_index);
     return replica_call_begin(replica, now_ms, error) &&
-           replica_call_end(replica, feed_snapshot(replica, snapshot, trim_up_to, error), error);
+           replica_call_end(replica, feed_snapshot(replica, snapshot, keeps_log, trim_up_to, error),
+                            error);
 }
 
 /* ---- sending ---- */

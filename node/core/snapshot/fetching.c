@@ -333,7 +333,7 @@ static bool verify_files(struct fetching *fetching)
     return false;
 }
 
-/* Audits the open copy, whose source may be as wrong as the state that it is to replace. */
+/* Audits the open copy, whose source may have wrong records without knowing it. */
 static bool audit_copy(struct fetching *fetching)
 {
     const struct state_store_ops *ops = fetching->state.ops;
@@ -360,7 +360,7 @@ static void check(struct pool_work *work)
         verify_files(fetching)) {
         is_opened = core->env.open_state(core->env.context, fetching->path, &fetching->state,
                                          &fetching->is_incompatible, &fetching->error) &&
-                    (!fetching->offer.is_repair || audit_copy(fetching));
+                    (!fetching->needs_audit || audit_copy(fetching));
     }
     /* A damaged or incompatible snapshot is not a fatal error. check_done discards it. */
     fetching->ok = is_opened || fetching->is_incompatible || fetching->is_damaged;
@@ -446,9 +446,10 @@ static void check_done(struct pool_work *work)
         discard_damaged(fetching);
     } else if (fetching->is_incompatible) {
         discard_incompatible(fetching);
-    } else if (fetching->offer.is_repair && atomic_load(&core->audits_stopped)) {
+    } else if (fetching->needs_audit && atomic_load(&core->audits_stopped)) {
         fetching_drop_staged(fetching); /* its audit may be incomplete */
-    } else if (fetching->has_mismatch && !repair_accepts_mismatch(core)) {
+    } else if (fetching->has_mismatch && fetching->offer.is_repair &&
+               !repair_accepts_mismatch(core)) {
         discard_mismatched(fetching);
     } else {
         stage(fetching);
@@ -468,6 +469,8 @@ static void fetch_next(struct fetching *fetching)
         /* range.file counts from 0, but requests number the files from 1. */
         request_part(fetching, FETCHING_PARTS, (uint32_t)range.file + 1, range.offset);
     } else {
+        /* A new member has no state to lose, so it does not wait for an audit. */
+        fetching->needs_audit = fetching->offer.is_repair || core_applied_index(fetching->core) > 0;
         fetching_run_step(fetching, FETCHING_CHECKING, check, check_done);
     }
 }

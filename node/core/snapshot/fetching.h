@@ -18,9 +18,10 @@
  *
  * All received data is verified: the file list against the offered name, each file against the
  * list, the database's own checksums with core_env.check_state, and the applied index against the
- * offer. The records of a repair's copy are audited too (digest_audit.h). Those of a snapshot are
- * audited only after its installation, because the cluster may be waiting for this node. Failures
+ * offer. The records are audited too (digest_audit.h), unless this node has no state yet. Failures
  * are handled as follows:
+ * - If the records do not match their digest, a repair's copy is discarded. A snapshot is installed
+ *   regardless, because the cluster may be waiting for this node, but a sound old state is kept.
  * - A missing or invalid reply only aborts the fetch.
  * - A damaged state is discarded, and its sender is notified.
  * - A state that has correct checksums but cannot be opened was written by another release. It is

@@ -7,12 +7,13 @@
  * 2. Notify the replica (the Raft module), which calls fetching_install if it still needs the
  *    snapshot.
  * 3. In the thread pool, record the new state in the manifest and reset the log.
- * 4. Switch the core to the new state, and remove the old one, or keep it if it had a mismatch.
+ * 4. Switch the core to the new state, and remove the old one, or keep it (see below).
  *
  * A repair replaces a damaged state with a staged copy. It takes similar steps, but leaves the log
  * and the manifest's snapshot unchanged. Any local disk error is fatal.
  */
 #include <assert.h>
+#include <inttypes.h>
 
 #include "base/planted.h"
 #include "core/core.h"
@@ -76,6 +77,31 @@ static bool resume_replica(struct fetching *fetching, struct error *error)
     return replica_resume(core->replica, &fetching->offer.copy, core_now_ms(core), error);
 }
 
+/* One replaced state is kept: a wrong one as evidence, or a sound one that a wrong one replaces,
+ * because it may be the last. A later wrong state must not displace it until the node is sound. */
+static bool is_old_state_worth_keeping(const struct fetching *fetching)
+{
+    const struct core *core = fetching->core;
+    return fetching->has_mismatch ? damage_find(core, DAMAGE_STATE) == NULL
+                                  : damage_is_mismatch(core);
+}
+
+static void report_wrong_state(const struct fetching *fetching)
+{
+    struct core *core = fetching->core;
+    damage_report_mismatch(core);
+    repair_note_wrong_copy(core, fetching->offer.peer_id);
+    if (fetching->keeps_old_state) {
+        struct error message;
+        error_set(&message,
+                  "installed a snapshot with wrong records from node %" PRIu64
+                  ". The previous state may be the last sound one, and is kept as replaced-state "
+                  "in %s; copy it elsewhere",
+                  fetching->offer.peer_id, core->config.data);
+        core->env.warn(core->env.context, "repair", message.text);
+    }
+}
+
 static void finish_install(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
@@ -84,10 +110,7 @@ static void finish_install(struct pool_work *work)
     if (!fetching->ok) {
         core_fail(core, &fetching->error);
     } else if (core_is_working(core)) {
-        fetching->keeps_old_state = damage_is_mismatch(core);
-        /* A snapshot has not been audited, but the repair may know that its sender is wrong. */
-        bool is_suspect = fetching->keeps_old_state &&
-                          repair_answer_of(core, fetching->offer.peer_id) == REPAIR_MISMATCH;
+        fetching->keeps_old_state = is_old_state_worth_keeping(fetching);
         if (!replace_state(core, &fetching->state, &fetching->old_state, &error)) {
             /* The applier still owns the old state and `fetching` the new one, so both are closed
              * later. */
@@ -95,8 +118,8 @@ static void finish_install(struct pool_work *work)
             core_work_ended(core);
             return;
         }
-        if (fetching->has_mismatch || is_suspect) {
-            damage_report_mismatch(core);
+        if (fetching->has_mismatch) {
+            report_wrong_state(fetching);
         }
         fetching->old_checkpoint = snapshots_replaced(core->snapshots);
         fetching->state = (struct state_store){0};

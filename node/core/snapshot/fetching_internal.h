@@ -69,7 +69,8 @@ struct fetching {
     bool ok;
     bool is_incompatible; /* the state cannot be opened, although the local disk works */
     bool is_damaged;      /* a file has a wrong checksum */
-    bool has_mismatch;    /* the records of a repair's copy do not match their digest */
+    bool needs_audit;
+    bool has_mismatch; /* the fetched records do not match their digest */
     struct error error;
     struct entry *part;
     enum checkpoint_taken taken;
@@ -79,7 +80,7 @@ struct fetching {
     uint64_t total_bytes;
     bool has_switched;            /* the staged state has been installed */
     struct state_store old_state; /* replaced state; `ops` is NULL if none is open */
-    bool keeps_old_state;         /* it had a mismatch, so it is kept as evidence */
+    bool keeps_old_state;         /* see is_old_state_worth_keeping */
     char *old_checkpoint;
 };
 

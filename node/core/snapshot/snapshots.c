@@ -52,8 +52,9 @@ struct snapshots {
     bool is_wanted; /* a peer needs a checkpoint that does not exist yet */
     /* When a peer last asked for that checkpoint. */
     uint64_t wanted_ms;
-    uint64_t applied_bytes; /* bytes applied since the last snapshot, or since startup */
-    uint64_t stored_index;  /* index of the manifest's snapshot, which limits log trimming */
+    bool is_wanted_for_repair; /* valid while is_wanted is set */
+    uint64_t applied_bytes;    /* bytes applied since the last snapshot, or since startup */
+    uint64_t stored_index;     /* index of the manifest's snapshot, which limits log trimming */
     int64_t taken_ms;
     uint64_t must_trim_to; /* set by snapshots_must_trim */
 
@@ -68,6 +69,7 @@ struct snapshots {
     char *old_path; /* checkpoint to remove first, or NULL */
     char *path;
     bool will_offer; /* the checkpoint will be offered, so it needs a file list */
+    bool keeps_log;  /* the snapshot trims no entries */
     /* The value of applied_bytes when the operation began. */
     uint64_t bytes_before;
     uint64_t index; /* applied index of the checkpoint */
@@ -220,8 +222,8 @@ static void store_done(struct pool_work *work)
     struct error error;
     if (!can_continue(snapshots)) {
         clear_work(snapshots);
-    } else if (!replica_snapshot_taken(core->replica, &snapshots->point, core_now_ms(core),
-                                       &snapshots->trim_up_to, &error)) {
+    } else if (!replica_snapshot_taken(core->replica, &snapshots->point, snapshots->keeps_log,
+                                       core_now_ms(core), &snapshots->trim_up_to, &error)) {
         core_fail(core, &error);
         clear_work(snapshots);
     } else {
@@ -400,6 +402,16 @@ static bool should_checkpoint_for_peer(struct snapshots *snapshots)
                                     core_applied_index(core) == last_snapshot_index(snapshots));
 }
 
+/* Returns true if a snapshot that only a peer needs must leave the log untrimmed. During a repair,
+ * this state may be wrong too, even if no audit has found that yet. A sound member that is absent
+ * must then be able to catch up from the log. */
+static bool holds_log_for_repair(const struct snapshots *snapshots)
+{
+    const struct core *core = snapshots->core;
+    return (snapshots->is_wanted_for_repair || repair_awaits_copy(core)) &&
+           !is_log_too_large(core) && !disk_watch_is_low(core->disk_watch);
+}
+
 /* ---- operator requests ---- */
 
 static void end_first_call(struct snapshots *snapshots, bool ok, uint64_t index, const char *why)
@@ -539,6 +551,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
         return;
     }
     if (wanted || due) {
+        snapshots->keeps_log = !due && holds_log_for_repair(snapshots);
         /* A peer that was fetching the old checkpoint will need the new one, so the new checkpoint
          * is offered in that case too. */
         begin_snapshot(snapshots, wanted || is_being_fetched(snapshots));
@@ -551,24 +564,8 @@ void snapshots_upkeep(struct snapshots *snapshots)
 
 /* ---- serving peers and repairs ---- */
 
-bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint)
-{
-    if (!repair_may_offer_state(snapshots->core) || repair_has_sound_successor(snapshots->core)) {
-        repair_note_refused_snapshot(snapshots->core);
-        return false;
-    }
-    assert(snapshots->server.path == NULL || snapshots->server.index == index);
-    return snapshots_describe_since(snapshots, index, checkpoint);
-}
-
-void snapshots_must_trim(struct snapshots *snapshots, uint64_t up_to)
-{
-    snapshots->must_trim_to = up_to;
-    replica_discard_entries(snapshots->core->replica, up_to);
-}
-
-bool snapshots_describe_since(struct snapshots *snapshots, uint64_t min_index,
-                              struct hash128 *checkpoint)
+static bool describe(struct snapshots *snapshots, uint64_t min_index, bool is_repair,
+                     struct hash128 *checkpoint)
 {
     struct checkpoint_server *server = &snapshots->server;
     uint64_t now = core_now_ms(snapshots->core);
@@ -580,9 +577,33 @@ bool snapshots_describe_since(struct snapshots *snapshots, uint64_t min_index,
         *checkpoint = server->name;
         return true;
     }
+    snapshots->is_wanted_for_repair =
+        is_repair || (snapshots->is_wanted && snapshots->is_wanted_for_repair);
     snapshots->is_wanted = true;
     snapshots->wanted_ms = now;
     return false;
+}
+
+bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint)
+{
+    if (!repair_may_offer_state(snapshots->core) || repair_has_sound_successor(snapshots->core)) {
+        repair_note_refused_snapshot(snapshots->core);
+        return false;
+    }
+    assert(snapshots->server.path == NULL || snapshots->server.index == index);
+    return describe(snapshots, index, false, checkpoint);
+}
+
+void snapshots_must_trim(struct snapshots *snapshots, uint64_t up_to)
+{
+    snapshots->must_trim_to = up_to;
+    replica_discard_entries(snapshots->core->replica, up_to);
+}
+
+bool snapshots_describe_since(struct snapshots *snapshots, uint64_t min_index,
+                              struct hash128 *checkpoint)
+{
+    return describe(snapshots, min_index, true, checkpoint);
 }
 
 void snapshots_answer(struct snapshots *snapshots, uint64_t peer_id, const struct peer_message *ask)

@@ -309,10 +309,11 @@ bool replica_snapshot_at(struct replica *replica, uint64_t index, struct replica
                          struct error *error);
 /* Reports that the snapshot from replica_snapshot_at is stored durably. The entries up to the
  * snapshot are then obsolete, except for the last limits.trailing_entries, which are kept for slow
- * followers. Stores in *trim_up_to the last index that may be removed from the log on disk, or 0 if
- * there is none. */
+ * followers. With `keeps_log`, all entries are kept. Stores in *trim_up_to the last index that may
+ * be removed from the log on disk, or 0 if there is none. */
 bool replica_snapshot_taken(struct replica *replica, const struct replica_snapshot *snapshot,
-                            uint64_t now_ms, uint64_t *trim_up_to, struct error *error);
+                            bool keeps_log, uint64_t now_ms, uint64_t *trim_up_to,
+                            struct error *error);
 
 /*
  * Reports that the checkpoint from the last fetch_snapshot callback is complete, verified and

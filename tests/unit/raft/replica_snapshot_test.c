@@ -220,8 +220,8 @@ static uint64_t take(struct fixture *fixture, uint64_t index)
     assert_true(replica_can_snapshot(fixture->replica));
     assert_true(replica_snapshot_at(fixture->replica, index, &snapshot, &fixture->error));
     assert_int_equal(snapshot.index, index);
-    assert_true(replica_snapshot_taken(fixture->replica, &snapshot, fixture->now_ms, &trim_up_to,
-                                       &fixture->error));
+    assert_true(replica_snapshot_taken(fixture->replica, &snapshot, false, fixture->now_ms,
+                                       &trim_up_to, &fixture->error));
     return trim_up_to;
 }
 

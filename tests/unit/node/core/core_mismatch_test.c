@@ -1,9 +1,11 @@
 /* core_mismatch_test.c - the audit and the repair of records that do not match their digest. */
 #include "core_snapshot_world.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "spoil_stock.h"
+#include "storage/state_db.h"
 
 #define SNAPSHOT_ENTRIES 50
 
@@ -280,6 +282,84 @@ static void the_log_is_held_for_a_sound_member_that_is_down(void **state)
     assert_true(audit(1) && audit(2));
 }
 
+static void a_copy_from_an_unaware_source_does_not_trim_its_log(void **state)
+{
+    (void)state;
+    world_stop(world, 3);
+    spoil(1);
+    spoil(2);
+    world_write(world, SNAPSHOT_ENTRIES / 2);
+    assert_false(audit(1));
+    WORLD_UNTIL(world, 10000, core_of(2)->digest_audits.is_requested);
+    assert_int_equal(world_leader(world), 2);
+    assert_true(world_start(world, 3));
+    WORLD_UNTIL(world, 30000, world_has_caught_up(world, 3));
+    assert_true(has_generation(3, 1));
+    assert_false(audit(2));
+    WORLD_UNTIL(world, 30000, has_generation(1, 2) && has_generation(2, 2));
+    assert_true(audit(1) && audit(2) && audit(3));
+}
+
+static void a_copy_trims_a_log_that_is_too_large(void **state)
+{
+    (void)state;
+    world_write(world, SNAPSHOT_ENTRIES / 2);
+    core_of(2)->config.held_log_bytes = 1;
+    damage_report(core_of(1), DAMAGE_STATE, DAMAGE_BY_SCAN, 1, "7.sst", "Corruption");
+    WORLD_UNTIL(world, 10000, has_generation(1, 2));
+    assert_true(world_status(world, 2).first_index > 1);
+}
+
+static void send_snapshot_to_3(uint64_t generation)
+{
+    world_stop(world, 3);
+    world_write(world, (size_t)6 * SNAPSHOT_ENTRIES);
+    assert_true(world_start(world, 3));
+    WORLD_UNTIL(world, 20000, has_generation(3, generation) && world_has_caught_up(world, 3));
+}
+
+static bool kept_state_matches(uint64_t id)
+{
+    char path[300];
+    struct error error;
+    struct ledger_audit result;
+    snprintf(path, sizeof path, "%s/replaced-state", world->nodes[id].data);
+    struct state_db *db = state_db_open(&(struct state_db_options){.path = path}, &error);
+    assert_non_null(db);
+    const struct state_store kept = state_db_interface(db);
+    assert_true(ledger_audit_run(kept.ops->records(kept.state), &result, &error));
+    assert_true(kept.ops->close(kept.state, &error));
+    return digest_audit_matches(&result);
+}
+
+static void a_sound_state_is_kept_if_wrong_snapshots_replace_it(void **state)
+{
+    (void)state;
+    spoil(1);
+    spoil(2);
+    for (uint64_t id = 1; id <= 2; id++) {
+        core_of(id)->config.held_log_bytes = 1;
+    }
+    for (uint64_t generation = 2; generation <= 3; generation++) {
+        send_snapshot_to_3(generation);
+        assert_int_equal(kept_states(3), 1);
+        assert_true(kept_state_matches(3));
+        assert_true(damage_is_mismatch(core_of(3)));
+        assert_int_equal(world_node_warned(&world->nodes[3], "kept as replaced-state"),
+                         generation == 2);
+        assert_true(core_of(world_leader(world))->digest_audits.is_requested);
+    }
+}
+
+static void a_sound_snapshot_leaves_no_state_behind(void **state)
+{
+    (void)state;
+    send_snapshot_to_3(2);
+    assert_int_equal(kept_states(3), 0);
+    assert_null(damage_find(core_of(3), DAMAGE_STATE));
+    assert_false(core_of(world_leader(world))->digest_audits.is_requested);
+}
+
 static void a_leader_with_damaged_files_avoids_a_successor_with_a_mismatch(void **state)
 {
     (void)state;
@@ -432,6 +512,10 @@ int main(void)
         TEST(a_source_that_never_audits_itself_sends_one_copy, in_memory),
         TEST(without_a_sound_member_the_cluster_carries_on, on_disk),
         TEST(the_log_is_held_for_a_sound_member_that_is_down, on_disk),
+        TEST(a_copy_from_an_unaware_source_does_not_trim_its_log, on_disk),
+        TEST(a_copy_trims_a_log_that_is_too_large, in_memory),
+        TEST(a_sound_state_is_kept_if_wrong_snapshots_replace_it, on_disk),
+        TEST(a_sound_snapshot_leaves_no_state_behind, on_disk),
         TEST(a_leader_with_damaged_files_avoids_a_successor_with_a_mismatch, on_disk),
         TEST(a_halted_node_does_not_take_silence_for_a_lack_of_sound_members, in_memory),
         TEST(a_halted_node_takes_a_wrong_copy_if_there_is_no_other, in_memory),
