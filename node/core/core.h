@@ -330,7 +330,8 @@ bool core_change_members(struct core *core, const struct replica_change *change,
                          struct error *why, struct error *error);
 
 /* Transfers leadership, like replica_transfer_leadership. If `to` is 0, chooses the best reachable
- * voter, if there is one. Refuses a target that reports that it is unfit. */
+ * voter, if there is one. Refuses a target that reports that it is unfit, or that has wrong records
+ * while a sound voter could lead. */
 bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
                               struct error *error);
 

@@ -100,6 +100,12 @@ bool fitness_may_lead(const struct core *core, uint64_t id, struct error *why)
                      id, describe_condition(report->condition));
 }
 
+bool fitness_has_mismatch(const struct core *core, uint64_t id)
+{
+    const struct peer_fitness *report = fitness_of(core, id);
+    return report != NULL && report->has_mismatch;
+}
+
 uint64_t fitness_progress(const struct core *core, uint64_t id)
 {
     const struct peer_fitness *report = fitness_of(core, id);
@@ -246,7 +252,8 @@ static void send_reports(struct core *core, uint64_t now_ms)
         .fitness = {.condition = condition,
                     .applied_index = core_applied_index(core),
                     .write_ms = replica_write_ms(core->replica),
-                    .probes = fitness->probes},
+                    .probes = fitness->probes,
+                    .has_mismatch = damage_is_mismatch(core)},
     };
     if (fitness->last_step_down.node_id == core->config.id) {
         message.fitness.step_down_reason = fitness->last_step_down.reason;

@@ -71,6 +71,8 @@ uint64_t fitness_backlog(const struct core *core);
 const struct peer_fitness *fitness_of(const struct core *core, uint64_t id);
 /* Returns false, and sets `why`, if the member reports that it is unfit. */
 bool fitness_may_lead(const struct core *core, uint64_t id, struct error *why);
+/* Returns true if the member reports that its records do not match their digest. */
+bool fitness_has_mismatch(const struct core *core, uint64_t id);
 /* Ranks a member as this leader's successor, which serves only once it has applied the whole log.
  * Returns the applied index of a member that reports a backlog. Otherwise returns the match index,
  * which reveals a member that has failed since its last report. */

@@ -14,46 +14,54 @@
 
 /* ---- choosing the target ---- */
 
-/* Each level accepts more voters than the one before. */
-enum candidates { FIT_AND_REACHABLE, FIT_UNLESS_UNREACHABLE, FIT, ANY };
+/* What counts against a successor. Each drawback outweighs all those before it. Wrong records weigh
+ * least, because a voter with one of the others cannot serve at all. */
+enum drawback {
+    WRONG_RECORDS = 1 << 0,
+    NEEDS_SNAPSHOT = 1 << 1,
+    LOW_DISK = 1 << 2,
+    CLOSED_PORT = 1 << 3,
+    UNFIT = 1 << 4,
+};
 
-static bool is_candidate(const struct core *core, uint64_t id, enum candidates level)
+bool leadership_needs_snapshot(const struct core *core, uint64_t id)
+{
+    struct replica_status status;
+    replica_status_get(core->replica, &status);
+    return replica_match_index(core->replica, id) + 1 < status.first_index;
+}
+
+static unsigned drawbacks_of(const struct core *core, uint64_t id)
 {
     struct error ignored;
-    if (level == ANY) {
-        return true;
-    }
-    enum reachability port = fitness_reachability(core, id);
-    return fitness_may_lead(core, id, &ignored) &&
-           (level == FIT || port == REACHABLE ||
-            (level == FIT_UNLESS_UNREACHABLE && port == REACHABILITY_UNKNOWN));
+    return (fitness_has_mismatch(core, id) ? WRONG_RECORDS : 0) |
+           (leadership_needs_snapshot(core, id) ? NEEDS_SNAPSHOT : 0) |
+           (contacts_disk(&core->contacts, id) == PEER_DISK_LOW ? LOW_DISK : 0) |
+           (fitness_reachability(core, id) == UNREACHABLE ? CLOSED_PORT : 0) |
+           (fitness_may_lead(core, id, &ignored) ? 0 : UNFIT);
 }
 
-static uint64_t reported_applied_index(const struct core *core, uint64_t id)
+uint64_t leadership_best_successor(const struct core *core,
+                                   bool (*is_candidate)(const struct core *core, uint64_t id),
+                                   uint64_t (*progress_of)(const struct core *core, uint64_t id))
 {
-    const struct peer_fitness *report = fitness_of(core, id);
-    return report != NULL ? report->applied_index : 0;
-}
-
-/* Returns the best voter (contacts_successor) of the first level from `first` to `last` that has
- * one, or 0. */
-static uint64_t choose(const struct core *core, enum candidates first, enum candidates last,
-                       uint64_t (*progress_of)(const struct core *core, uint64_t id))
-{
+    struct replica_member members[LIMIT_NODES];
+    const struct contacts_view view = core_contacts_view(core, members);
     uint64_t best = 0;
-    for (enum candidates level = first; level <= last && best == 0; level++) {
-        struct replica_member members[LIMIT_NODES];
-        uint64_t progress[LIMIT_NODES];
-        struct contacts_view view = core_contacts_view(core, members);
-        size_t count = 0;
-        for (size_t i = 0; i < view.member_count; i++) {
-            if (is_candidate(core, members[i].id, level)) {
-                progress[count] = progress_of(core, members[i].id);
-                members[count++] = members[i];
-            }
+    unsigned best_drawbacks = 0;
+    for (size_t i = 0; i < view.member_count; i++) {
+        uint64_t id = members[i].id;
+        if (id == core->config.id || members[i].role != REPLICA_VOTER ||
+            !contacts_is_reachable(&core->contacts, &view, id) ||
+            (is_candidate != NULL && !is_candidate(core, id))) {
+            continue;
         }
-        view.member_count = count;
-        best = contacts_successor(&core->contacts, &view, progress);
+        unsigned drawbacks = drawbacks_of(core, id);
+        if (best == 0 || drawbacks < best_drawbacks ||
+            (drawbacks == best_drawbacks && progress_of(core, id) > progress_of(core, best))) {
+            best = id;
+            best_drawbacks = drawbacks;
+        }
     }
     return best;
 }
@@ -61,7 +69,21 @@ static uint64_t choose(const struct core *core, enum candidates first, enum cand
 /* If all voters are unfit, returns one of them, so that the refusal can say why. */
 static uint64_t target_of(const struct core *core, uint64_t requested)
 {
-    return requested != 0 ? requested : choose(core, FIT_UNLESS_UNREACHABLE, ANY, fitness_progress);
+    return requested != 0 ? requested : leadership_best_successor(core, NULL, fitness_progress);
+}
+
+/* Returns false, and sets `why`, if the voter has wrong records and another has no drawback. */
+static bool check_records(const struct core *core, uint64_t id, struct error *why)
+{
+    if (!fitness_has_mismatch(core, id)) {
+        return true;
+    }
+    uint64_t best = target_of(core, 0);
+    return best == 0 || drawbacks_of(core, best) != 0 ||
+           error_set(why,
+                     "node %" PRIu64 " cannot lead, because its records do not match their "
+                     "digest. Choose node %" PRIu64 ", or wait for the repair",
+                     id, best);
 }
 
 bool core_successor_has_space(const struct core *core, uint64_t to, struct error *why)
@@ -79,7 +101,7 @@ bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, st
 {
     uint64_t id = target_of(core, to);
     uint64_t now_ms = core_now_ms(core);
-    if (!fitness_may_lead(core, id, why)) {
+    if (!fitness_may_lead(core, id, why) || !check_records(core, id, why)) {
         *accepted = false;
         return core_checked(core, true, error);
     }
@@ -142,13 +164,23 @@ static bool may_step_down(const struct core *core, enum step_down_reason reason,
     return is_same_port || !is_recent(last, now_ms, STEP_DOWN_GAP_MS);
 }
 
+static uint64_t reported_applied_index(const struct core *core, uint64_t id)
+{
+    const struct peer_fitness *report = fitness_of(core, id);
+    return report != NULL ? report->applied_index : 0;
+}
+
+static bool has_open_port(const struct core *core, uint64_t id)
+{
+    return fitness_reachability(core, id) == REACHABLE;
+}
+
 static void step_down(struct core *core, enum step_down_reason reason)
 {
     /* The voter that has applied the most is the least likely to stall next. One that sends no
      * reports comes last, because it may be halted. */
-    uint64_t to = reason == STEP_DOWN_STATE
-                      ? choose(core, FIT_UNLESS_UNREACHABLE, FIT, reported_applied_index)
-                      : choose(core, FIT_AND_REACHABLE, FIT_AND_REACHABLE, reported_applied_index);
+    uint64_t to = leadership_best_successor(core, reason == STEP_DOWN_PORT ? has_open_port : NULL,
+                                            reported_applied_index);
     if (to == 0 || contacts_disk(&core->contacts, to) == PEER_DISK_LOW) {
         return;
     }

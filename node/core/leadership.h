@@ -19,6 +19,15 @@ struct leadership {
     uint64_t state_step_downs;
 };
 
+/* Returns the reachable voter with the fewest drawbacks (leadership.c), and among equals the one
+ * with the most progress, or 0 if there is none. `is_candidate` restricts the choice, unless it is
+ * NULL. */
+uint64_t leadership_best_successor(const struct core *core,
+                                   bool (*is_candidate)(const struct core *core, uint64_t id),
+                                   uint64_t (*progress_of)(const struct core *core, uint64_t id));
+/* Returns true if the next entry that the member needs is no longer in this leader's log. */
+bool leadership_needs_snapshot(const struct core *core, uint64_t id);
+
 /* Call it after fitness_upkeep. */
 void leadership_upkeep(struct core *core);
 

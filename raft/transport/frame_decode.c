@@ -515,7 +515,8 @@ static bool decode_fitness(const Fitness *proto, struct peer_message *message, s
                     .write_ms = proto->write_ms,
                     .step_down_reason = proto->step_down_reason,
                     .step_down_age_ms = proto->step_down_age_ms,
-                    .probes.count = count},
+                    .probes.count = count,
+                    .has_mismatch = proto->has_mismatch},
     };
     struct peer_probes *probes = &message->fitness.probes;
     for (size_t i = 0; i < count; i++) {

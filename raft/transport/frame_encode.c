@@ -436,6 +436,7 @@ static struct frame *build_fitness(Header *header, const struct peer_fitness *fr
     fitness.write_ms = from->write_ms;
     fitness.step_down_reason = from->step_down_reason;
     fitness.step_down_age_ms = from->step_down_age_ms;
+    fitness.has_mismatch = from->has_mismatch;
     fitness.reached = reached;
     fitness.unreached = unreached;
     for (size_t i = 0; i < from->probes.count; i++) {

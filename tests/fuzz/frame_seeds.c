@@ -95,7 +95,8 @@ static void write_messages(void)
         {PEER_DIGEST_BORNE_OUT, 0, .digest_borne_out = {1000, {1, 2}}},
         {PEER_PING, 0, .ping = {9}},
         {PEER_PONG, 0, .pong = {9, 1800000000000, 5, 1800000000001}},
-        {PEER_FITNESS, 0, .fitness = {PEER_STATE_STALLED, 1, 5, 9, 2, {2, {2, 3}, {true, false}}}},
+        {PEER_FITNESS, 0,
+         .fitness = {PEER_STATE_STALLED, 1, 5, 9, 2, {2, {2, 3}, {true, false}}, true}},
     };
     for (size_t i = 0; i < sizeof messages / sizeof messages[0]; i++) {
         write_frame(frame_of_message(&messages[i]));

@@ -166,25 +166,3 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
                      " back first, or remove it instead",
                      reachable, voters, silent_id);
 }
-
-uint64_t contacts_successor(const struct contacts *contacts, const struct contacts_view *view,
-                            const uint64_t *progress)
-{
-    uint64_t best = 0;
-    uint64_t best_progress = 0;
-    bool is_best_low = false;
-    for (size_t i = 0; i < view->member_count; i++) {
-        const struct replica_member *member = &view->members[i];
-        bool is_low = contacts_disk(contacts, member->id) == PEER_DISK_LOW;
-        /* Prefer a node that is not low on disk space. Among equals, prefer more progress. */
-        bool is_better =
-            (is_best_low && !is_low) || (is_low == is_best_low && progress[i] > best_progress);
-        if (member->role == REPLICA_VOTER && member->id != view->self_id &&
-            contacts_is_reachable(contacts, view, member->id) && (best == 0 || is_better)) {
-            is_best_low = is_low;
-            best = member->id;
-            best_progress = progress[i];
-        }
-    }
-    return best;
-}

@@ -80,10 +80,4 @@ bool contacts_quorum_has_synced(const struct contacts_view *view,
                                 const struct replica_change *change, const uint64_t *synced,
                                 uint64_t index, struct error *why);
 
-/* Returns the best next leader among the other reachable voters, or 0 if there is none. Prefers
- * voters whose disk is not low, and then the highest progress[i], which is a log index of
- * members[i]. */
-uint64_t contacts_successor(const struct contacts *contacts, const struct contacts_view *view,
-                            const uint64_t *progress);
-
 #endif

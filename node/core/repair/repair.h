@@ -54,6 +54,7 @@ struct repair {
     /* Leadership transfer. */
     uint64_t refused_snapshot_ms; /* when a follower was last refused a snapshot, or 0 */
     uint64_t next_transfer_ms;
+    uint64_t transfer_term; /* the term of the last transfer */
     uint64_t tried_term;
     uint64_t tried[LIMIT_NODES]; /* voters that were offered leadership in tried_term */
     size_t tried_count;

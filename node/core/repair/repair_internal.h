@@ -20,7 +20,10 @@ void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repai
 void repair_note_answer(struct core *core, uint64_t peer_id, enum repair_answer answer,
                         bool is_probe);
 bool repair_distrusts(const struct core *core, uint64_t peer_id);
-/* Returns true if the member has answered that it knows of no damage, and is not distrusted. */
+/* Returns true if the member reports a mismatch, or is distrusted. */
+bool repair_knows_mismatch(const struct core *core, uint64_t peer_id);
+/* Returns true if the member has answered that it knows of no damage, and nothing contradicts it.
+ */
 bool repair_seems_sound(const struct core *core, uint64_t peer_id);
 /* Counts the other members by what is known about them. */
 struct repair_census {

@@ -20,8 +20,8 @@
 /* After this leader has refused to send a snapshot, it tries for this long to transfer leadership.
  * If the follower still needs the snapshot, Raft requests it again within this time. */
 #define SNAPSHOT_REQUEST_LIFETIME 8
-/* Minimum gap between leadership transfers made for a mismatch, or for a follower that needs a
- * snapshot. Each transfer delays commands. */
+/* Minimum gap between leadership transfers made for a follower that needs a snapshot, or for a
+ * mismatch within one term. Each transfer delays commands. */
 #define MIN_TRANSFER_GAP 10
 
 _Static_assert(SNAPSHOT_REQUEST_LIFETIME > REPLICA_OFFER_ELECTION_TIMEOUTS,
@@ -57,37 +57,27 @@ static bool is_improvement(const struct core *core, uint64_t id)
 
 /* Returns true if the voter may become the successor. It must not report that it is unfit.
  * Unless the leader is halted, the voter also must not be known to be damaged, and must not need a
- * snapshot: the next entry that it needs must still be in the leader's log. */
+ * snapshot. */
 static bool is_candidate(const struct core *core, uint64_t id)
 {
-    struct replica_status status;
     struct error ignored;
-    replica_status_get(core->replica, &status);
     /* Wrong verdicts are worse than the pause in which this leader installs its copy. */
-    bool is_worse = core->repair.staged_ms != 0 && repair_answer_of(core, id) == REPAIR_MISMATCH;
+    bool is_worse = core->repair.staged_ms != 0 && repair_knows_mismatch(core, id);
     return fitness_may_lead(core, id, &ignored) &&
-           (core_is_halted(core) ||
-            (repair_answer_of(core, id) != REPAIR_DAMAGED && !is_worse &&
-             (!damage_is_mismatch(core) || is_improvement(core, id)) &&
-             replica_match_index(core->replica, id) + 1 >= status.first_index));
+           (core_is_halted(core) || (repair_answer_of(core, id) != REPAIR_DAMAGED && !is_worse &&
+                                     (!damage_is_mismatch(core) || is_improvement(core, id)) &&
+                                     !leadership_needs_snapshot(core, id)));
 }
 
-/* Returns the reachable candidate with the most progress, or 0 if there is none. */
+static bool is_untried_candidate(const struct core *core, uint64_t id)
+{
+    return is_candidate(core, id) && !was_tried(&core->repair, id);
+}
+
 static uint64_t best_successor(const struct core *core, bool must_be_untried)
 {
-    struct replica_member members[LIMIT_NODES];
-    const struct contacts_view view = core_contacts_view(core, members);
-    uint64_t best = 0;
-    for (size_t i = 0; i < view.member_count; i++) {
-        uint64_t id = members[i].id;
-        if (id != core->config.id && members[i].role == REPLICA_VOTER &&
-            contacts_is_reachable(&core->contacts, &view, id) && is_candidate(core, id) &&
-            !(must_be_untried && was_tried(&core->repair, id)) &&
-            (best == 0 || fitness_progress(core, id) > fitness_progress(core, best))) {
-            best = id;
-        }
-    }
-    return best;
+    return leadership_best_successor(core, must_be_untried ? is_untried_candidate : is_candidate,
+                                     fitness_progress);
 }
 
 /* Chooses the next target, and starts over once all have been tried. Targets rotate because a
@@ -135,8 +125,10 @@ void repair_leader_upkeep(struct core *core)
     struct repair *repair = &core->repair;
     struct replica_status status;
     replica_status_get(core->replica, &status);
+    bool may_retry =
+        repair->transfer_term != core->term || core_now_ms(core) >= repair->next_transfer_ms;
     bool is_due = core_is_halted(core) || repair->staged_ms != 0 || blocks_a_follower(core) ||
-                  (damage_is_mismatch(core) && core_now_ms(core) >= repair->next_transfer_ms);
+                  (damage_is_mismatch(core) && may_retry);
     if (!core_leads(core) || status.transferring_to != 0 || PLANTED(HALTED_LEADS_ON) || !is_due) {
         return;
     }
@@ -157,6 +149,7 @@ void repair_leader_upkeep(struct core *core)
     if (!ok) {
         core_fail(core, &error);
     } else if (accepted) {
+        repair->transfer_term = core->term;
         repair->next_transfer_ms = core_now_ms(core) + election_timeouts_ms(core, MIN_TRANSFER_GAP);
     }
 }

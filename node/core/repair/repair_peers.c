@@ -48,9 +48,14 @@ bool repair_distrusts(const struct core *core, uint64_t peer_id)
     return core_now_ms(core) < find_peer(core, peer_id)->distrusted_until_ms;
 }
 
+bool repair_knows_mismatch(const struct core *core, uint64_t peer_id)
+{
+    return fitness_has_mismatch(core, peer_id) || repair_distrusts(core, peer_id);
+}
+
 bool repair_seems_sound(const struct core *core, uint64_t peer_id)
 {
-    return find_peer(core, peer_id)->reports_no_damage && !repair_distrusts(core, peer_id);
+    return find_peer(core, peer_id)->reports_no_damage && !repair_knows_mismatch(core, peer_id);
 }
 
 struct repair_census repair_census_of(const struct core *core)

@@ -81,6 +81,7 @@ struct peer_fitness {
     uint64_t applied_index;
     uint64_t write_ms; /* see replica_write_ms */
     struct peer_probes probes;
+    bool has_mismatch; /* the sender knows that its records do not match their digest */
 };
 
 struct peer_message {

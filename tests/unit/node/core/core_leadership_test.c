@@ -196,6 +196,18 @@ static void a_voter_that_failed_after_its_last_report_is_not_chosen(void **state
     assert_int_equal(world_status(world, leader).transferring_to, 6 - leader - behind);
 }
 
+static void a_silent_voter_is_not_chosen_although_its_log_is_complete(void **state)
+{
+    struct world *world = *state;
+    uint64_t leader = world_leader(world);
+    uint64_t silent = leader == 1 ? 2 : 1;
+    struct error why;
+    world->is_cut[silent] = true;
+    world_go(world, 5000);
+    assert_true(transfer(world, 0, &why));
+    assert_int_equal(world_status(world, leader).transferring_to, 6 - leader - silent);
+}
+
 static void peers_without_reports_are_ranked_by_their_logs(void **state)
 {
     struct world *world = *state;
@@ -308,6 +320,7 @@ int main(void)
         on_cluster(a_planned_transfer_chooses_the_voter_that_has_applied_the_most),
         on_cluster(a_halted_leader_chooses_the_voter_that_has_applied_the_most),
         on_cluster(a_voter_that_failed_after_its_last_report_is_not_chosen),
+        on_cluster(a_silent_voter_is_not_chosen_although_its_log_is_complete),
         on_cluster(peers_without_reports_are_ranked_by_their_logs),
         on_cluster(an_unreachable_leader_chooses_a_reachable_voter),
         on_cluster(one_voter_that_reaches_the_leader_suffices),

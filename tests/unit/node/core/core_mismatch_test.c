@@ -214,6 +214,100 @@ static void a_leader_does_not_give_way_to_a_voter_with_a_mismatch(void **state)
     assert_int_equal(core_of(sound)->term, term + 1);
 }
 
+/* Returns the follower that is the default successor among equals. Its repair never ends. */
+static uint64_t spoil_default_successor(void)
+{
+    uint64_t wrong = world_leader(world) == 1 ? 2 : 1;
+    world->sees = withhold_files;
+    spoil(wrong);
+    assert_false(audit(wrong));
+    world_go(world, 500);
+    return wrong;
+}
+
+static bool transfer(uint64_t to, struct error *why)
+{
+    struct error error;
+    bool accepted;
+    assert_true(core_transfer_leadership(core_of(world_leader(world)), to, &accepted, why, &error));
+    return accepted;
+}
+
+static void halt(uint64_t id)
+{
+    struct error error;
+    error_refuse(&error, ERROR_DAMAGED, "Corruption");
+    damage_or_fail(core_of(id), DAMAGE_BY_USE, &error);
+}
+
+static void expect_next_leader(uint64_t id)
+{
+    uint64_t term = core_of(id)->term;
+    WORLD_UNTIL(world, 1000, world_leader(world) == id);
+    assert_int_equal(core_of(id)->term, term + 1);
+}
+
+static void a_planned_transfer_avoids_a_voter_with_a_mismatch(void **state)
+{
+    (void)state;
+    struct error why;
+    uint64_t wrong = spoil_default_successor();
+    assert_false(transfer(wrong, &why));
+    assert_non_null(strstr(why.text, "its records do not match their digest"));
+    assert_true(transfer(0, &why));
+    expect_next_leader(6 - world_leader(world) - wrong);
+}
+
+static void a_halted_leader_avoids_a_voter_with_a_mismatch(void **state)
+{
+    (void)state;
+    uint64_t id = world_leader(world);
+    uint64_t wrong = spoil_default_successor();
+    halt(id);
+    expect_next_leader(6 - id - wrong);
+}
+
+static void a_halted_leader_gives_way_even_if_all_voters_have_a_mismatch(void **state)
+{
+    (void)state;
+    uint64_t id = world_leader(world);
+    world->sees = withhold_files;
+    for (uint64_t nth = 1; nth <= 2; nth++) {
+        spoil(follower(nth));
+        assert_false(audit(follower(nth)));
+    }
+    world_go(world, 500);
+    halt(id);
+    expect_next_leader(id == 1 ? 2 : 1);
+}
+
+static void a_voter_with_a_mismatch_leads_if_the_sound_one_cannot(void **state)
+{
+    (void)state;
+    struct error why;
+    uint64_t wrong = spoil_default_successor();
+    halt(6 - world_leader(world) - wrong);
+    world_go(world, 500);
+    assert_true(transfer(0, &why));
+    expect_next_leader(wrong);
+}
+
+static void a_node_with_a_mismatch_gives_way_at_once_in_each_term(void **state)
+{
+    (void)state;
+    uint64_t id = world_leader(world);
+    struct error why;
+    struct error error;
+    bool accepted;
+    a_leader_steps_down_before_it_has_a_copy(state);
+    /* This has the effect of an election. */
+    assert_true(replica_transfer_leadership(core_of(world_leader(world))->replica, id,
+                                            world->now_ms, &accepted, &why, &error));
+    assert_true(accepted);
+    WORLD_UNTIL(world, 500, core_leads(core_of(id)));
+    WORLD_UNTIL(world, core_of(id)->config.election_timeout_ms, !core_leads(core_of(id)));
+}
+
 static void a_wrong_copy_is_discarded_for_a_sound_one(void **state)
 {
     (void)state;
@@ -381,10 +475,8 @@ static void a_halted_node_does_not_take_silence_for_a_lack_of_sound_members(void
 {
     (void)state;
     struct core *core = core_of(follower(1));
-    struct error error;
     world->drops_parts = true;
-    error_refuse(&error, ERROR_DAMAGED, "Corruption");
-    damage_or_fail(core, DAMAGE_BY_USE, &error);
+    halt(follower(1));
     WORLD_UNTIL(world, 20000, strstr(damage_repair_status(core), "does not respond") != NULL);
     assert_false(repair_accepts_mismatch(core));
 }
@@ -395,9 +487,7 @@ static void a_halted_node_takes_a_wrong_copy_if_there_is_no_other(void **state)
     spoil_all_and_audit();
     world_go(world, 5000);
     uint64_t id = follower(1);
-    struct error error;
-    error_refuse(&error, ERROR_DAMAGED, "Corruption");
-    damage_or_fail(core_of(id), DAMAGE_BY_USE, &error);
+    halt(id);
     assert_true(core_is_halted(core_of(id)));
     WORLD_UNTIL(world, 20000, has_generation(id, 2));
     assert_true(damage_is_mismatch(core_of(id)));
@@ -508,6 +598,11 @@ int main(void)
         TEST(one_replaced_state_is_kept_until_the_disk_nears_its_reserve, on_disk),
         TEST(a_leader_steps_down_before_it_has_a_copy, in_memory),
         TEST(a_leader_does_not_give_way_to_a_voter_with_a_mismatch, in_memory),
+        TEST(a_planned_transfer_avoids_a_voter_with_a_mismatch, in_memory),
+        TEST(a_halted_leader_avoids_a_voter_with_a_mismatch, in_memory),
+        TEST(a_halted_leader_gives_way_even_if_all_voters_have_a_mismatch, in_memory),
+        TEST(a_voter_with_a_mismatch_leads_if_the_sound_one_cannot, in_memory),
+        TEST(a_node_with_a_mismatch_gives_way_at_once_in_each_term, in_memory),
         TEST(a_wrong_copy_is_discarded_for_a_sound_one, on_disk),
         TEST(a_source_that_never_audits_itself_sends_one_copy, in_memory),
         TEST(without_a_sound_member_the_cluster_carries_on, on_disk),

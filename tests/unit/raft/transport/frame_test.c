@@ -126,6 +126,7 @@ static void fitness_reports_round_trip(void **state)
                                                     .step_down_age_ms = 7,
                                                     .applied_index = 8,
                                                     .write_ms = 9,
+                                                    .has_mismatch = true,
                                                     .probes = {2, {4, 5}, {false, true}}}};
     frame_round_trip(&report, &out);
     assert_int_equal(out.fitness.condition, PEER_STATE_STALLED);
@@ -133,6 +134,7 @@ static void fitness_reports_round_trip(void **state)
     assert_int_equal(out.fitness.step_down_age_ms, 7);
     assert_int_equal(out.fitness.applied_index, 8);
     assert_int_equal(out.fitness.write_ms, 9);
+    assert_true(out.fitness.has_mismatch);
     assert_int_equal(out.fitness.probes.count, 2);
     assert_true(out.fitness.probes.ids[0] == 5 && out.fitness.probes.is_reached[0]);
     assert_true(out.fitness.probes.ids[1] == 4 && !out.fitness.probes.is_reached[1]);
