@@ -7,7 +7,8 @@
  * data directory every few seconds, and a restart resumes from it.
  *
  * An audit of the records (audit_schedule.h) follows each pass. One also follows a start and the
- * installation of another node's state. Passes and audits never overlap.
+ * installation of another node's state, or a peer's request. Passes and audits never overlap: an
+ * audit waits for a running pass, which is usually much shorter than the audit.
  *
  * Threads: event loop only.
  */
