@@ -201,7 +201,8 @@ static bool check_undamaged(const struct recovery *recovery, struct error *error
            error_set(error,
                      "no cluster was created: the state in %s is damaged. Use another node's "
                      "directory, or restore an archive or a backup. If there is none, add "
-                     "--accept-damage on; the new cluster then cannot add members or take backups",
+                     "--accept-damage on; the new cluster then cannot take backups, and may be "
+                     "unable to add members",
                      recovery->options->data);
 }
 

@@ -16,6 +16,7 @@ from harness import seconds, wait_until
 from holdfast.v1 import cluster_pb2
 from recovery import RecoveryCase, run
 from test_damage import NO_SCRUBBER, DamageTest, flip, largest_table, metrics
+from test_digest import spoil
 
 from cluster import set_stock
 
@@ -50,6 +51,21 @@ class ForceNewCluster(DamageTest, RecoveryCase):
         self.force(*self.confirmation, "--accept-damage", "on", status=0)
         (damage,) = self.start_forced().damage
         self.assertIn(table.name, damage.message)
+
+    def test_wrong_records_prevent_backups_but_pass_to_new_members_after_a_verification(self):
+        self.assertEqual(self.node.terminate(), 0)
+        spoil(self.node, "--remove")
+        self.assertIn("may be unable to add members", self.force(*self.confirmation, status=1).stderr)
+        self.force(*self.confirmation, "--accept-damage", "on", status=0)
+        self.start_forced()
+        self.assertGreater(self.verify().violation_count, 0)
+        backup = self.holdfast(self.cluster, "backup", self.cluster.directory / "copy", status=1)
+        self.assertIn("the state of node 1 is inconsistent", backup.stderr)
+        new = self.cluster.new_node(2)
+        new.start()
+        self.holdfast(self.cluster, "cluster", "add", new.id, new.peer_address)
+        self.cluster.is_member(new)
+        wait_until(new.serving, "the new member does not serve", 60)
 
     def test_reported_damage_that_is_gone_is_shown_and_does_not_refuse(self):
         table = flip(largest_table(self.node))
