@@ -166,6 +166,7 @@ class Scrubber(DamageTest):
         self.assertEqual(page[f'holdfast_damage_info{{kind="state",file="{table}",message="{damage.message}"}}'], 1)
         self.assertIn("is damaged", self.holdfast(cluster, "backup", cluster.directory / "copy", status=3).stderr)
         self.assertEqual(node.terminate(), 0)
+        flip(table)  # back, because a compaction after the start could read it and stop the node
         cluster.flags = NO_SCRUBBER
         node.start()
         status = wait_until(node.status, "the node does not answer", 20)
