@@ -21,6 +21,7 @@
 #include "core/membership/members.h"
 #include "fatal.h"
 #include "join/rejection.h"
+#include "recovery/new_cluster.h"
 #include "requests/cluster_guard.h"
 
 /* How long a node waits for an incoming peer connection before it logs an error. Peers retry once a
@@ -157,28 +158,35 @@ static void on_log_reported(void *context, uint64_t peer_id, const struct log_re
 /* Describes a contact with a node of a related cluster: a successor of this cluster, or a
  * predecessor (recovery/fence.h). */
 static struct fence_sighting sighting_of(const struct peers *peers,
-                                         const struct transport_relative *node, bool is_successor)
+                                         const struct transport_relative *node)
 {
     struct fence_sighting sighting = {.cluster_id = node->cluster_id,
                                       .node_id = node->node_id,
-                                      .seen_ms = core_now_ms(peers->core),
-                                      .is_successor = is_successor};
+                                      .seen_ms = core_now_ms(peers->core)};
     snprintf(sighting.address, sizeof sighting.address, "%s", node->address);
     return sighting;
 }
 
-/* Returns true if this cluster descends from the given one through recoveries. The state's timeline
- * lists those ancestors. */
+/* Returns the state's timeline, which lists the ancestors. Returns NULL if it still describes
+ * another cluster, or if it comes from a trial restore, which replaces no cluster. */
+static const struct ledger_timeline *service_timeline(const struct peers *peers)
+{
+    const struct ledger_timeline *timeline = &peers->core->applier.timeline;
+    return timeline->id == peers->core->cluster_id && timeline->purpose == TIMELINE_SERVICE
+               ? timeline
+               : NULL;
+}
+
+static bool on_is_superseded(void *context, uint64_t cluster_id)
+{
+    const struct ledger_timeline *timeline = service_timeline(context);
+    return timeline != NULL && new_cluster_supersedes(timeline, cluster_id);
+}
+
 static bool on_is_ancestor(void *context, uint64_t cluster_id)
 {
-    const struct core *core = ((const struct peers *)context)->core;
-    const struct ledger_timeline *timeline = &core->applier.timeline;
-    /* Ignore the timeline in two cases: if it still describes another cluster, or if it comes
-     * from a trial restore. A trial restore replaces no cluster. */
-    if (timeline->id != core->cluster_id || timeline->purpose != TIMELINE_SERVICE) {
-        return false;
-    }
-    for (uint32_t i = 0; i < timeline->ancestor_count; i++) {
+    const struct ledger_timeline *timeline = service_timeline(context);
+    for (uint32_t i = 0; timeline != NULL && i < timeline->ancestor_count; i++) {
         if (timeline->ancestors[i].id == cluster_id) {
             return true;
         }
@@ -189,7 +197,7 @@ static bool on_is_ancestor(void *context, uint64_t cluster_id)
 static void on_met_predecessor(void *context, const struct transport_relative *node)
 {
     struct peers *peers = context;
-    const struct fence_sighting sighting = sighting_of(peers, node, false);
+    const struct fence_sighting sighting = sighting_of(peers, node);
     fence_saw_predecessor(&peers->fence, &sighting, node->is_fenced);
 }
 
@@ -205,7 +213,7 @@ static void on_met_successor(void *context, uint64_t member_id,
                              const struct transport_relative *node)
 {
     struct peers *peers = context;
-    const struct fence_sighting sighting = sighting_of(peers, node, true);
+    const struct fence_sighting sighting = sighting_of(peers, node);
     fence_saw_successor(&peers->fence, &sighting,
                         node->replaces_predecessor && core_has_joined(peers->core, member_id),
                         peers->core->env.wall_ms(peers->core->env.context));
@@ -264,6 +272,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .reminded = on_reminded,
         .log_reported = on_log_reported,
         .is_ancestor = on_is_ancestor,
+        .is_superseded = on_is_superseded,
         .met_predecessor = on_met_predecessor,
         .met_successor = on_met_successor,
     };

@@ -164,10 +164,8 @@ bool fence_split_brain(const struct fence *fence, uint64_t now_ms, struct error 
         return false;
     }
     error_set(why,
-              "%s, cluster %016" PRIx64 ", is running (node %" PRIu64 " at %s). Both clusters can "
-              "sell the same units: stop one of them",
-              node->is_successor ? "a recovered copy of this cluster"
-                                 : "a cluster that this one was recovered from",
+              "another copy of this ledger, cluster %016" PRIx64 ", is running (node %" PRIu64
+              " at %s). Both clusters can sell the same units: stop one of them",
               node->cluster_id, node->node_id, node->address);
     return true;
 }

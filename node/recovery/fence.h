@@ -12,6 +12,7 @@
  * membership changes. The fence lasts across restarts until an operator lifts it. Once the fence is
  * lifted, the same successor cannot fence the node again. If cluster A was recovered as B, and B as
  * C, then C fences only B, its direct predecessor. Cluster A merely reports the split brain.
+ * If C was restored from A's timeline in an archive that also has B's, it fences both.
  *
  * The fence is stored in small files in the data directory, called notes. A failure to write one
  * terminates the process.
@@ -29,7 +30,6 @@ struct fence_sighting {
     uint64_t cluster_id; /* 0 if there has been no contact */
     uint64_t node_id;
     uint64_t seen_ms; /* monotonic time of the contact */
-    bool is_successor;
     char address[LIMIT_ADDRESS_BYTES + 1];
 };
 

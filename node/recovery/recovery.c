@@ -362,7 +362,7 @@ static void print_result(const struct recovery *recovery)
         recovery->timeline.id, recovery->options->id, recovery->last_index,
         recovery->timeline.start_index, shell_word(options_config_file(recovery->options)).text,
         shell_word(recovery->options->force_new_cluster).text, recovery->options->data);
-    new_cluster_print_fencing(recovery->fences);
+    new_cluster_print_fencing(&recovery->timeline, recovery->fences);
 }
 
 enum recovery_outcome recovery_run(const struct node_options *options, struct error *error)

@@ -215,6 +215,21 @@ static bool build_state_with_fallback(struct restore *restore, struct backup_fin
     return true;
 }
 
+/* If the restored timeline is not the archive's current one, the cluster that was last in service
+ * is not the predecessor. The new cluster must fence it too, as well as any in between. */
+static void supersede_other_timelines(struct restore *restore)
+{
+    const struct archive_catalog *catalog = &restore->source.catalog;
+    const struct archive_timeline *restored = restore->source.point.timeline;
+    const struct archive_timeline *current = archive_current_timeline(catalog);
+    for (size_t i = 0; i < catalog->timeline_count; i++) {
+        const struct archive_timeline *other = &catalog->timelines[i];
+        if (other > restored || (other == current && other != restored)) {
+            new_cluster_supersede(&restore->timeline, other->id, other->last_index);
+        }
+    }
+}
+
 /* Sets the new timeline's predecessor, purpose and ancestors. A rehearsal (a trial restore) gets no
  * ancestors, so that no archiver mistakes it for the successor of the original timeline. */
 static bool record_ancestry(struct restore *restore, struct error *error)
@@ -236,9 +251,15 @@ static bool record_ancestry(struct restore *restore, struct error *error)
     } else {
         restore->timeline.purpose = TIMELINE_SERVICE;
     }
-    return restore->timeline.purpose != TIMELINE_SERVICE ||
-           ledger_timeline_inherit(restore->state.ops->records(restore->state.state), predecessor,
-                                   &restore->timeline, error);
+    if (restore->timeline.purpose != TIMELINE_SERVICE) {
+        return true;
+    }
+    if (!ledger_timeline_inherit(restore->state.ops->records(restore->state.state), predecessor,
+                                 &restore->timeline, error)) {
+        return false;
+    }
+    supersede_other_timelines(restore); /* a plain backup has an empty catalog */
+    return true;
 }
 
 /* Starts the new timeline. The old nodes' registrations are deleted, because nodes of the new
@@ -343,7 +364,7 @@ static void print_result(const struct restore *restore, const struct backup_find
            "add others: holdfast cluster add ID HOST:PORT   (each with an empty directory)\n",
            options->id, restore->timeline.id, options->data, elapsed, point,
            shell_word(options_config_file(options)).text, shell_word(options->data).text);
-    new_cluster_print_fencing(restore->fences);
+    new_cluster_print_fencing(&restore->timeline, restore->fences);
 }
 
 /* ---- the main sequence ---- */

@@ -146,14 +146,21 @@ static bool lacks_tls(const struct connection *connection)
     return connection->tls == NULL && connection->transport->tls.is_required;
 }
 
-/* Returns true if this cluster was recovered from the sender's cluster, directly or through several
- * recoveries. */
-static bool is_from_ancestor_cluster(const struct transport *transport, const struct hello *theirs)
+static bool is_ancestor(const struct transport *transport, uint64_t cluster_id)
 {
     const struct transport_events *events = &transport->events;
-    return hello_is_successor(&transport->self, theirs) ||
-           (theirs->cluster_id != transport->self.cluster_id && events->is_ancestor != NULL &&
-            events->is_ancestor(events->context, theirs->cluster_id));
+    return cluster_id != 0 &&
+           (cluster_id == transport->self.predecessor_id ||
+            (events->is_ancestor != NULL && events->is_ancestor(events->context, cluster_id)));
+}
+
+/* Returns true if this cluster was recovered, directly or through several recoveries, from the
+ * sender's cluster or from that cluster's predecessor. */
+static bool is_from_related_cluster(const struct transport *transport, const struct hello *theirs)
+{
+    return theirs->cluster_id != transport->self.cluster_id &&
+           (is_ancestor(transport, theirs->cluster_id) ||
+            is_ancestor(transport, theirs->predecessor_id));
 }
 
 /* Builds the answer to a hello. If the connection lacks the required TLS, the answer omits this
@@ -166,7 +173,13 @@ static struct frame *build_answer(const struct connection *connection, const str
     if (!lacks_tls(connection)) {
         ours = connection->transport->self;
         ours.to_node_id = theirs->node_id;
-        ours.succeeds_caller = is_from_ancestor_cluster(connection->transport, theirs);
+        ours.succeeds_caller = is_from_related_cluster(connection->transport, theirs);
+    }
+    /* A node fences itself only if the answer names its cluster as the predecessor. */
+    const struct transport_events *events = &connection->transport->events;
+    if (ours.succeeds_caller && events->is_superseded != NULL &&
+        events->is_superseded(events->context, theirs->cluster_id)) {
+        ours.predecessor_id = theirs->cluster_id;
     }
     if (refusal[0] == '\0') {
         ours.seen_mark = marks_recall(connection->transport, theirs->node_id);
@@ -302,12 +315,12 @@ static bool was_removed(const struct transport *transport, const struct hello *t
            events->removed_at(events->context, theirs->node_id) != 0;
 }
 
-/* Refuses a node of an ancestor cluster (one from which this cluster was recovered), and tells the
+/* Refuses a node of a related cluster (see is_from_related_cluster), and tells the
  * node which cluster runs at this address. The node's certificate is not checked against the node
  * hosts, because a recovered cluster does not know its ancestors' hosts. Any certificate that
  * passes the TLS handshake can therefore trigger the met_predecessor callback. That is acceptable,
  * because the callback stops no node from serving and the connection is never admitted. */
-static void refuse_ancestor(struct connection *connection, const struct hello *theirs)
+static void refuse_relative(struct connection *connection, const struct hello *theirs)
 {
     struct transport *transport = connection->transport;
     const struct transport_events *events = &transport->events;
@@ -322,8 +335,9 @@ static void refuse_ancestor(struct connection *connection, const struct hello *t
         events->met_predecessor(events->context, &node);
     }
     error_set(&why,
-              "node %" PRIu64 " belongs to cluster %016" PRIx64 ", from which cluster %016" PRIx64
-              " was recovered. Only one of the two may run: stop the nodes of the other",
+              "node %" PRIu64 " belongs to cluster %016" PRIx64 ", and cluster %016" PRIx64
+              " is a recovered copy of the same ledger. Only one of the two may run: stop the "
+              "nodes of the other",
               theirs->node_id, theirs->cluster_id, transport->self.cluster_id);
     refuse(connection, theirs, why.text, 0);
 }
@@ -340,9 +354,8 @@ static bool pending_on_frame(struct connection *connection, struct frame_content
     if (connection->refused) {
         return error_set(error, "the peer kept sending after it was refused");
     }
-    if (!lacks_tls(connection) &&
-        is_from_ancestor_cluster(connection->transport, &content->hello)) {
-        refuse_ancestor(connection, &content->hello);
+    if (!lacks_tls(connection) && is_from_related_cluster(connection->transport, &content->hello)) {
+        refuse_relative(connection, &content->hello);
         return true;
     }
     struct error why;

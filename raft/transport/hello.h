@@ -41,7 +41,7 @@ struct hello {
     /* The sender has stopped serving, because a recovered cluster has replaced its own. */
     bool is_fenced;
     /* Set only in an answer. The answering node's cluster was recovered from the dialing node's
-     * cluster, directly or through several recoveries. */
+     * cluster or from its predecessor, directly or through several recoveries. */
     bool succeeds_caller;
     /* The receiver's own mark, as the sender last saw it. If the receiver's data directory is
      * behind this mark, the directory has been replaced by an older copy. */

@@ -13,7 +13,7 @@ import harness  # first: it finds grpcio and the stubs
 
 from archives import Archiver, read_archive, timelines
 from harness import WORK, seconds, wait_until
-from recovery import RecoveryCase, Shop, facts_of, run
+from recovery import NO_FENCE, RecoveryCase, Shop, facts_of, run
 from test_fencing import REPLACE, FencingCase, status
 from test_node_identity import IdentityCase
 from test_restore import ArchiveCase
@@ -118,6 +118,57 @@ class OldMajorityReturns(DefaultCase):
         self.restore(backup, new.nodes[0], *REPLACE)
         self.start_alone(new)
         self.wait_fenced(others)
+
+
+class SecondRecovery(ArchiveCase, DefaultCase):
+    """The first cluster was recovered as the second, which has a voter and a standby, and is then lost too."""
+
+    def setUp(self):
+        super().setUp()
+        self.first = self.open_cluster(1)
+        self.first_id = status(self.first.leader()).cluster_id
+        self.set_mugs(self.first, 1)
+        self.backup = self.back_up(self.first)
+        self.start_archiver(self.first).stop()
+        self.first.stop()
+        self.second, facts = self.restored(self.archive, *REPLACE)
+        self.second_id = facts["new_timeline"]
+        self.start_archiver(self.second).stop()
+        self.third = self.new_cluster(1)
+        self.third.nodes[0].peer_address = self.stopped_standby(self.second)
+        self.second.stop()
+
+    def recover(self, source, *options):
+        """Starts the third cluster, and brings the second back. Returns the clusters that the restore names."""
+        (node,) = self.third.nodes
+        done = self.expect(run(*restore_command(source, node, node.peer_address), *options))
+        self.start_alone(self.third)
+        self.holdfast(self.third, "order", "sell", "order-1", "MUG=1")
+        self.second.nodes[0].start()
+        return re.findall(r"\b[0-9a-f]{16}\b", done.stdout.partition("An old node is fenced")[2])
+
+    def test_an_earlier_timeline_fences_the_later_one(self):
+        named = self.recover(self.archive, "--timeline", self.first_id)
+        self.wait_fenced(self.second.nodes)
+        refused = self.holdfast(self.second, "order", "sell", "order-2", "MUG=1", "--timeout", "1s", status=3)
+        self.assertIn("fenced", refused.stderr)
+        self.assertEqual(named, [self.first_id, self.second_id])
+        self.assertEqual(status(self.third.leader()).predecessor_cluster_id, self.first_id)
+
+    def test_an_abandoned_timeline_fences_the_current_one(self):
+        self.expect(read_archive("abandon", self.archive, self.second_id))
+        done = self.restore(self.archive, self.third.nodes[0], "--timeline", self.second_id, *REPLACE)
+        self.assertIn(f"cluster {self.second_id} or {self.first_id}.", done.stdout)
+
+    def test_a_drill_of_an_earlier_timeline_raises_the_alarm(self):
+        self.assertEqual(self.recover(self.archive, "--timeline", self.first_id, *NO_FENCE), [])
+        self.assert_met_and_unfenced(self.second, "split-brain")
+
+    def test_a_backup_knows_no_later_cluster_but_raises_the_alarm(self):
+        named = self.recover(self.backup)
+        self.assert_met_and_unfenced(self.second, "split-brain")
+        self.assertIn(self.second_id, status(self.third.leader()).split_brain)
+        self.assertEqual(named, [self.first_id])
 
 
 class HealthyMajority(DefaultCase):

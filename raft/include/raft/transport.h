@@ -96,7 +96,7 @@ struct transport_config {
     size_t send_bytes; /* send queue limit per connection; 0 for LIMIT_PEER_SEND_BYTES */
 };
 
-/* A running node that belongs to an ancestor or a descendant of this cluster. */
+/* A running node that belongs to another cluster with this one's history. */
 struct transport_relative {
     uint64_t cluster_id;
     uint64_t node_id;
@@ -151,8 +151,11 @@ struct transport_events {
     /* Returns true if this cluster descends from the given one, through any number of recoveries.
      * May be NULL if only the predecessor is known. */
     bool (*is_ancestor)(void *context, uint64_t cluster_id);
-    /* Called when a node of an ancestor cluster connects, before it is refused. May be NULL. Must
-     * not close the transport. */
+    /* Returns true if the recovery that created this cluster superseded the given one. That is the
+     * predecessor, and any later cluster whose history it discarded. May be NULL. */
+    bool (*is_superseded)(void *context, uint64_t cluster_id);
+    /* Called when a node of an ancestor cluster, or of one that was recovered from an ancestor,
+     * connects, before it is refused. May be NULL. Must not close the transport. */
     void (*met_predecessor)(void *context, const struct transport_relative *node);
     /* Called, in addition to `refused`, when a node of a successor cluster answers at a member's
      * address. Only outgoing connections trigger it, so with TLS the other end has proved that it
