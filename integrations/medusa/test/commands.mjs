@@ -4,6 +4,7 @@ import { assertOk } from "@holdfast/client";
 import { parseCommand } from "../dist/commands.js";
 import { releaseAbandoned } from "../dist/stock/checkouts.js";
 import { PAGE } from "../dist/stock/database.js";
+import { ADD_IDENTITY, DROP_IDENTITY } from "../dist/stock/schema.js";
 import { settleDue } from "../dist/stock/settle.js";
 import { at, insert, testShop } from "./fixture.mjs";
 
@@ -61,8 +62,12 @@ test("import reports what it cannot move as it is", async (context) => {
   assert.deepEqual(await shop.stock("OVERSOLD"), [2, 2, 2]);
 });
 
-for (const change of ["database_name = 'production'", "system_identifier = '1'"]) {
-  test(`a database that was copied from ${change} sells, but releases nothing until it is adopted`, async (context) => {
+for (const [origin, statements] of Object.entries({
+  "copied from another name": ["update holdfast_database set database_name = 'production'"],
+  "copied from another server": ["update holdfast_database set system_identifier = '1'"],
+  "in use before its migration": [DROP_IDENTITY, ADD_IDENTITY],
+})) {
+  test(`a database that was ${origin} sells, but releases nothing until it is adopted`, async (context) => {
     const shop = await testShop(context);
     await shop.addLevel("TEAPOT", 10);
     await shop.reserve("later", "TEAPOT", 2);
@@ -70,7 +75,9 @@ for (const change of ["database_name = 'production'", "system_identifier = '1'"]
     await shop.commit(["deleted"], "delete from reservation_item where id = 'deleted'");
     await shop.db.query("delete from reservation_item");
     await shop.db.query("delete from holdfast_hold where reservation_id = 'later'");
-    await shop.db.query(`update holdfast_database set ${change}`);
+    for (const statement of statements) {
+      await shop.db.query(statement);
+    }
 
     for (const attempt of [
       () => run(shop, "compare", "--repair"),

@@ -17,8 +17,10 @@ export async function findMove(db: Database): Promise<string | undefined> {
   if (moved === undefined) {
     return undefined;
   }
-  const problem = `the shop's database is ${moved.recorded ?? "not recorded"}, but this is ${moved.actual}`;
-  return `${problem}. If the shop has moved here, run holdfast-medusa adopt. If this is a copy, give it its own ledger`;
+  const problem = `the shop's database is ${moved.recorded ?? "not recorded yet"}, and this is ${moved.actual}`;
+  const effect = "Checkout works, but repairs and background releases and shipments wait";
+  const fix = "If this is the live shop, run holdfast-medusa adopt. If it is a copy, give it its own ledger";
+  return `${problem}. ${effect}. ${fix}`;
 }
 
 /** Throws unless this database is the recorded one. */

@@ -98,8 +98,10 @@ export const DROP_FULFILLMENTS = [
 export const CURRENT_DATABASE =
   "select system_identifier::text, current_database()::text as database_name from pg_control_system()";
 
-// One row. See identity.ts.
-export const ADD_IDENTITY = `create table holdfast_database as ${CURRENT_DATABASE}`;
+// At most one row. See identity.ts. A database that already uses the ledger may be a copy on which the upgrade is
+// rehearsed, so it is not recorded.
+export const ADD_IDENTITY = `create table holdfast_database as ${CURRENT_DATABASE}
+  where not exists (table holdfast_location)`;
 
 export const DROP_IDENTITY = "drop table holdfast_database";
 
