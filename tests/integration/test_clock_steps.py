@@ -9,6 +9,7 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 
+from archive_faults import Clock
 from harness import HOLDFASTD_NEXT, seconds, wait_until
 from holdfast.v1 import ledger_pb2 as pb
 
@@ -142,6 +143,71 @@ class ClockSteps(harness.TestCase):
             self.assertEqual((status, output), (2, ""))
             self.assertRegex(errors, r"has been purged\. The earliest available time is [-\d]+T[:\d]+Z\n$")
             self.assertEqual(run(f"stock list --at 1m {option}")[:2], (0, ""))
+
+    def test_units_in_transit_are_valued_after_their_shipment_is_purged(self) -> None:
+        cluster = self.start(1, -2 * HOUR)
+        clock = Clock()  # of the command line
+        clock.set(-2 * HOUR)
+        directory = harness.WORK.new("value")
+        (directory / "costs.csv").write_text("sku,unit_cost\nmug,1\n")
+        skus = [f"cup{number:02}" for number in range(20)]  # enough for a scan of the history
+
+        def run(*words: object) -> str:
+            done = harness.holdfast(*words, "-o", "json", endpoints=cluster.endpoints, environment=clock.env)
+            self.assertEqual(done.returncode, 0, done)
+            return str(done.stdout)
+
+        def for_each(*lines: str) -> None:
+            (directory / "batch").write_text("\n".join(line.format(sku) for sku in skus for line in lines))
+            run("batch", directory / "batch")
+
+        def moment() -> str:
+            """Returns the booking time of a new change."""
+            self.ok("SetStock", set_stock("mug", self.on_hand() + 1))
+            return str(json.loads(run("stock", "get", "mug"))["stock"]["updated_at"])
+
+        def check(units: int, *options: str) -> None:
+            for prefix, selected in (("cup", skus), (skus[0], skus[:1])):
+                rows = run("report", "value", "--costs", directory / "costs.csv", "--sku-prefix", prefix, *options)
+                found = {
+                    row["sku"]: row["in_transit"] for row in map(json.loads, rows.splitlines()) if row["in_transit"]
+                }
+                self.assertEqual(found, dict.fromkeys(selected, units), options)
+
+        for_each("stock set {0} 5000", "stock set {0} 5000 --warehouse 2")
+        for_each(
+            "transfer ship open-{0} {0}=4@1 {0}=6@2 --to 3",
+            "transfer receive open-{0} {0}=1@2",
+            "transfer ship cancelled-{0} {0}=20 --to 3",
+            "transfer ship lost-{0} {0}=40 --to 3",
+            "transfer ship received-{0} {0}=80 --to 3",
+        )
+        for batch in range(3):  # history is purged in groups of rows
+            self.client.call("Execute", execute(*(set_stock(f"s{batch}-{i}", 1) for i in range(500))))
+        set_clock(cluster.nodes[0], 0)
+        self.wait_warning("confirm-time")
+        self.confirm()
+        clock.set(0)
+        for_each("transfer ship new-{0} {0}=200 --to 3", "transfer receive open-{0} {0}=2@1")
+        first = moment()
+        for_each(
+            "transfer receive open-{0} {0}=3@2",
+            "transfer cancel cancelled-{0}",
+            "transfer cancel lost-{0} --lost",
+            "transfer receive received-{0}",
+            "transfer receive new-{0} {0}=100 --occurred-at " + first,
+        )
+        second = moment()
+
+        def check_all() -> None:
+            check(7 + 20 + 40 + 80 + 200, "--at", first)
+            check(7 + 20 + 40 + 80 + 100, "--at", first, "--by", "occurred")
+            check(4 + 100, "--at", second)
+
+        check_all()
+        run("settings", "history_retention=1h")
+        wait_until(lambda: "received-" not in run("stock", "history", skus[-1]), "the shipments are purged")
+        check_all()
 
     def test_two_nodes_start_after_an_outage_and_one_clock_is_behind(self) -> None:
         cluster = self.start(3, -2 * HOUR)

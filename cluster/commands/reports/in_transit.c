@@ -49,8 +49,7 @@ static void add_units(struct transit_search *search, const char *sku, uint32_t w
     }
 }
 
-/* Adds the units that were in transit at the filter's time. For each SKU of a transfer, these are
- * the units that had left all sources, minus those that had reached the destination. */
+/* Adds the units that were in transit at the filter's time. */
 static void add_past_units(struct transit_search *search)
 {
     hf_verdict verdict = transit_history_read(&search->history);
@@ -59,7 +58,7 @@ static void add_past_units(struct transit_search *search)
     const struct transit_leg *legs = transit_history_legs(&search->history, &count);
     int64_t units = 0;
     for (size_t i = 0; verdict == HF_OK && i < count; i++) {
-        units += legs[i].units_taken;
+        units += legs[i].units;
         if (legs[i].is_destination) {
             add_units(search, legs[i].sku, legs[i].warehouse, units > 0 ? units : 0);
             units = 0;
@@ -112,14 +111,14 @@ static void add_current_units(struct transit_search *search,
 }
 
 static void add_transfer(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer,
-                         bool closed)
+                         bool closed, uint64_t log_index)
 {
     if (search->filter->at_ms == 0) {
         add_current_units(search, transfer);
         return;
     }
     if (!was_counted_while_open(search, transfer)) {
-        transit_history_add(&search->history, transfer);
+        transit_history_add(&search->history, transfer, log_index);
     }
     if (!closed) {
         remember_open(search, transfer);
@@ -142,7 +141,7 @@ static void add_transfers(struct transit_search *search, bool closed)
         bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             if (may_be_in_transit(search->filter, page->items[i])) {
-                add_transfer(search, page->items[i], closed);
+                add_transfer(search, page->items[i], closed, page->log_index);
             }
         }
     }

@@ -21,35 +21,58 @@ struct transit_leg *transit_history_legs(const struct transit_history *history, 
     return (void *)history->legs.data;
 }
 
-static void add_leg(struct transit_history *history, const hf_v1_transfer_on_its_way *transfer,
-                    hf_stock_key level, bool is_destination)
+static int64_t until_ms_after(int64_t last_ms)
+{
+    return last_ms != 0 ? last_ms + 1 : 0;
+}
+
+static void add_leg(struct transit_history *history, struct transit_leg leg,
+                    const char *transfer_id, const char *sku)
+{
+    leg.transfer_id = memory_strdup(transfer_id);
+    leg.sku = memory_strdup(sku);
+    buffer_append(&history->legs, &leg, sizeof leg);
+}
+
+void transit_history_add(struct transit_history *history, const hf_v1_transfer_on_its_way *transfer,
+                         uint64_t log_index)
 {
     /* With by_occurred, a change that occurred by at_ms may have been booked as late as the
      * transfer's closing time. That time is 0 for an open transfer. */
     int64_t last_ms = history->by_occurred ? transfer->closed_at_ms : history->at_ms;
-    const struct transit_leg leg = {.transfer_id = memory_strdup(transfer->transfer_id),
-                                    .sku = memory_strdup(level.sku),
-                                    .warehouse = level.warehouse,
-                                    .is_destination = is_destination,
-                                    .since_ms = transfer->created_at_ms,
-                                    .until_ms = last_ms != 0 ? last_ms + 1 : 0};
-    buffer_append(&history->legs, &leg, sizeof leg);
-}
-
-void transit_history_add(struct transit_history *history, const hf_v1_transfer_on_its_way *transfer)
-{
+    const struct transit_leg destination = {.warehouse = transfer->to_warehouse,
+                                            .is_destination = true,
+                                            .since_ms = transfer->created_at_ms,
+                                            .until_ms = until_ms_after(last_ms),
+                                            .closed_ms = transfer->closed_at_ms,
+                                            .log_index = log_index};
     for (size_t i = 0; i < transfer->progress_count; i++) {
-        hf_stock_key level = {transfer->progress[i]->sku, transfer->progress[i]->warehouse};
-        if (!bytes_begin_with(bytes_of_string(level.sku), bytes_of_string(history->sku_prefix))) {
+        const hf_v1_transfer_progress *line = transfer->progress[i];
+        if (!bytes_begin_with(bytes_of_string(line->sku), bytes_of_string(history->sku_prefix))) {
             continue;
         }
-        add_leg(history, transfer, level, false);
+        struct transit_leg source = destination;
+        source.warehouse = line->warehouse;
+        source.is_destination = false;
+        source.not_arrived = line->shipped - line->received - line->cancelled;
+        add_leg(history, source, transfer->transfer_id, line->sku);
         /* One SKU can have several sources, whose lines are adjacent. */
         if (i + 1 == transfer->progress_count ||
-            strcmp(level.sku, transfer->progress[i + 1]->sku) != 0) {
-            level.warehouse = transfer->to_warehouse;
-            add_leg(history, transfer, level, true);
+            strcmp(line->sku, transfer->progress[i + 1]->sku) != 0) {
+            add_leg(history, destination, transfer->transfer_id, line->sku);
         }
+    }
+}
+
+static void reset_units(struct transit_leg *leg)
+{
+    leg->units = leg->counts_backward ? leg->not_arrived : 0;
+}
+
+static void note_purged(struct transit_history *history, const hf_v1_list_history_response *page)
+{
+    if (page->incomplete_until_ms > history->purged_ms) {
+        history->purged_ms = page->incomplete_until_ms;
     }
 }
 
@@ -63,23 +86,28 @@ static bool is_of_transfer(const hf_v1_history_row *row)
     return row->op == HF_OP_TRANSFER_OUT || row->op == HF_OP_TRANSFER_IN;
 }
 
-/* Adds a row of the leg's stock level, if it is a movement of the leg's transfer by at_ms. Such a
+/* Adds a row of the leg's stock level, if it is a movement of the leg's transfer. Such a
  * row has the transfer id in order_id. Ids can be reused, so the booking time must match too. */
 static void add_row(const struct transit_history *history, struct transit_leg *leg,
                     const hf_v1_history_row *row)
 {
     int64_t time_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
-    if (is_of_transfer(row) && strcmp(row->order_id, leg->transfer_id) == 0 &&
-        time_ms <= history->at_ms && row->time_ms >= leg->since_ms &&
-        (leg->until_ms == 0 || row->time_ms < leg->until_ms)) {
-        leg->units_taken -= row->on_hand_change;
+    if (!is_of_transfer(row) || strcmp(row->order_id, leg->transfer_id) != 0 ||
+        row->time_ms < leg->since_ms || (leg->until_ms != 0 && row->time_ms >= leg->until_ms)) {
+        return;
+    }
+    if (!leg->counts_backward) {
+        leg->units -= time_ms <= history->at_ms ? row->on_hand_change : 0;
+    } else if (time_ms > history->at_ms && row->op == HF_OP_TRANSFER_IN &&
+               row->log_index <= leg->log_index) { /* a newer arrival is still in not_arrived */
+        leg->units += row->on_hand_change;
     }
 }
 
 /* ---- all legs in one scan ---- */
 
 struct leg_scan {
-    const struct transit_history *history;
+    struct transit_history *history;
     struct transit_leg **legs; /* sorted by stock level, like the rows */
     size_t count;
     size_t done; /* the scan has passed the stock levels of this many legs */
@@ -169,6 +197,9 @@ static void scan_legs(struct leg_scan *scan)
         for (size_t i = 0; is_read && i < page->count; i++) {
             scan_row(scan, page->items[i]);
         }
+        if (is_read) {
+            note_purged(scan->history, page);
+        }
         if (is_read && !pages.more) {
             scan->done = scan->count;
         }
@@ -188,7 +219,7 @@ static hf_verdict read_leg(struct transit_history *history, struct transit_leg *
                                         .since_ms = leg->since_ms,
                                         .until_ms = leg->until_ms};
     hf_verdict verdict = HF_OK;
-    leg->units_taken = 0; /* the scan may have ended within this stock level */
+    reset_units(leg); /* the scan may have ended within this stock level */
     for (struct pages pages = pages_of(NULL, NULL); pages_next(&pages);) {
         hf_v1_list_history_response *page;
         query.page_token = pages.token;
@@ -198,31 +229,63 @@ static hf_verdict read_leg(struct transit_history *history, struct transit_leg *
         for (size_t i = 0; is_read && i < page->count; i++) {
             add_row(history, leg, page->items[i]);
         }
-        if (verdict < 0) {
+        if (is_read) {
+            note_purged(history, page);
+        } else if (verdict < 0) {
             history->message = memory_strdup(page->message);
         }
     }
     return verdict < 0 ? verdict : HF_OK; /* a stock level that does not exist has no rows */
 }
 
+/* ---- all legs ---- */
+
+static hf_verdict read_legs(struct transit_history *history, struct transit_leg **legs,
+                            size_t count)
+{
+    struct leg_scan scan = {.history = history, .legs = legs, .count = count};
+    hf_verdict verdict = HF_OK;
+    qsort((void *)legs, count, sizeof(void *), compare_legs);
+    scan_legs(&scan);
+    for (size_t i = scan.done; i < count && verdict == HF_OK; i++) {
+        verdict = read_leg(history, legs[i]);
+    }
+    return verdict;
+}
+
+/* The rows after at_ms are complete. Otherwise the ledger refuses to list the stock at that time.
+ */
+static void count_backward(const struct transit_history *history, struct transit_leg *leg)
+{
+    leg->counts_backward = true;
+    leg->since_ms = history->at_ms + 1;
+    leg->until_ms = until_ms_after(leg->closed_ms);
+    reset_units(leg);
+}
+
 hf_verdict transit_history_read(struct transit_history *history)
 {
-    struct leg_scan scan = {.history = history};
-    struct transit_leg *legs = transit_history_legs(history, &scan.count);
-    hf_verdict verdict = HF_OK;
-    if (scan.count == 0) {
-        return verdict;
+    size_t count;
+    struct transit_leg *legs = transit_history_legs(history, &count);
+    if (count == 0) {
+        return HF_OK;
     }
-    scan.legs = (struct transit_leg **)memory_alloc(scan.count * sizeof(void *));
-    for (size_t i = 0; i < scan.count; i++) {
-        scan.legs[i] = &legs[i];
+    struct transit_leg **selected = (struct transit_leg **)memory_alloc(count * sizeof(void *));
+    for (size_t i = 0; i < count; i++) {
+        selected[i] = &legs[i];
     }
-    qsort((void *)scan.legs, scan.count, sizeof(void *), compare_legs);
-    scan_legs(&scan);
-    for (size_t i = scan.done; i < scan.count && verdict == HF_OK; i++) {
-        verdict = read_leg(history, scan.legs[i]);
+    hf_verdict verdict = read_legs(history, selected, count);
+    size_t purged = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (legs[i].since_ms <= history->purged_ms) {
+            count_backward(history, &legs[i]);
+            selected[purged++] = &legs[i];
+        }
     }
-    free((void *)scan.legs);
+    if (verdict == HF_OK) {
+        verdict = read_legs(history, selected, purged);
+    }
+    free((void *)selected);
     return verdict;
 }
 

@@ -1,6 +1,9 @@
 /*
  * transit_history.h - reads from the history how many units transfers had moved by a past time. A
  * transfer's own record has only its current state.
+ *
+ * Normally the movements up to that time are added up. If some of them may have been purged, the
+ * later arrivals are added to the record's state instead.
  */
 #ifndef CLUSTER_TRANSIT_HISTORY_H
 #define CLUSTER_TRANSIT_HISTORY_H
@@ -17,9 +20,13 @@ struct transit_leg {
     bool is_destination;
     int64_t since_ms; /* the booking times of the transfer's rows; inclusive */
     int64_t until_ms; /* exclusive; 0 for no limit */
-    /* The net units that the transfer had removed from the stock level. Positive for a source, and
-     * negative for the destination. */
-    int64_t units_taken;
+    /* From the transfer's record */
+    int64_t closed_ms;
+    int64_t not_arrived; /* units of this source that are in transit or lost */
+    uint64_t log_index;  /* at which the record was read */
+
+    bool counts_backward; /* from the record's state */
+    int64_t units;        /* the sum over all legs of a SKU was in transit; may be negative */
 };
 
 struct transit_history {
@@ -31,12 +38,14 @@ struct transit_history {
     /* The rest starts at zero. */
     struct buffer legs; /* for each SKU of each transfer: its sources, then its destination */
     char *message;      /* of the call that failed */
+    int64_t purged_ms;  /* rows up to this booking time may be missing; inclusive */
 };
 
-/* Adds the legs of the transfer's SKUs that begin with sku_prefix. */
-void transit_history_add(struct transit_history *history,
-                         const hf_v1_transfer_on_its_way *transfer);
-/* Sets units_taken of all legs. Returns HF_OK, or the verdict of a failed call, which the caller
+/* Adds the legs of the transfer's SKUs that begin with sku_prefix. `log_index` is that of the
+ * reply that contained the transfer. */
+void transit_history_add(struct transit_history *history, const hf_v1_transfer_on_its_way *transfer,
+                         uint64_t log_index);
+/* Sets `units` of all legs. Returns HF_OK, or the verdict of a failed call, which the caller
  * must report. */
 hf_verdict transit_history_read(struct transit_history *history);
 struct transit_leg *transit_history_legs(const struct transit_history *history, size_t *count);
