@@ -12,6 +12,7 @@
 #include "commands/counts/count.h"
 #include "commands/lots/lot_observations.h"
 #include "commands/stock/stock.h"
+#include "ledger/count_scan.h"
 #include "ledger/extent.h"
 #include "ledger/lot_queries.h"
 #include "queries/level_walk.h"
@@ -147,7 +148,43 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
     return ok;
 }
 
-/* ---- lines ---- */
+/* ---- stored lines ---- */
+
+struct line_scan {
+    const struct ledger *ledger;
+    ledger_count_line_visit visit;
+    void *context;
+    struct error *error;
+    bool failed;
+};
+
+static bool decode_line(void *context, struct bytes key, struct bytes value)
+{
+    struct line_scan *scan = context;
+    struct bytes sku;
+    struct count_line line;
+    if (!ledger_key_read_count_line(key, &sku)) {
+        scan->failed = true;
+        return ledger_contradiction(scan->error, "invalid SKU in a key");
+    }
+    scan->failed = !stored_count_line_decode(&scan->ledger->times, value, &line, scan->error);
+    return !scan->failed && scan->visit(scan->context, sku, &line);
+}
+
+bool ledger_scan_count_lines(struct ledger *ledger, const struct count_record *count,
+                             ledger_count_line_visit visit, void *context, struct error *error)
+{
+    struct line_scan scan = {.ledger = ledger, .visit = visit, .context = context, .error = error};
+    struct ledger_key from;
+    struct ledger_key to;
+    ledger_key_count_line(&from, count, bytes_of(NULL, 0));
+    ledger_key_count_end(&to, count);
+    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, ledger_key_bytes(&from),
+                                   ledger_key_bytes(&to), decode_line, &scan, error) &&
+           !scan.failed;
+}
+
+/* ---- lines with their stock levels ---- */
 
 enum {
     BATCH_SKUS = 128,

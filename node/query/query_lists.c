@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "access/scope.h"
+#include "ledger/count_scan.h"
 #include "ledger/lot_queries.h"
 #include "query_page.h"
 #include "requests/reply_parts.h"
@@ -275,54 +276,98 @@ bool query_run_list_transfers(struct query_run *run, const void *decoded)
     return true;
 }
 
+struct count_page {
+    struct paused_page paused;
+    bool with_lines;
+    Holdfast__V1__Count *row; /* the count at which the list was stopped */
+};
+
+static bool sends_lines(const struct count_page *list, const struct count_record *count)
+{
+    return list->with_lines && count->totals.lines > 0 && count->totals.lines <= LIMIT_PAGE_ROWS;
+}
+
+static bool shows_all_skus(const struct page *page, const struct count_record *count)
+{
+    return query_shows(page->run, bytes_of(NULL, 0), count->warehouse);
+}
+
 static bool visit_count(void *context, struct bytes id, const struct count_record *count,
                         struct bytes cursor)
 {
     const struct bytes all_skus = {NULL, 0};
-    struct paused_page *paused = context;
-    struct page *page = &paused->page;
-    if (query_shows(page->run, all_skus, count->warehouse)) {
+    struct count_page *list = context;
+    struct page *page = &list->paused.page;
+    if (!shows_all_skus(page, count)) {
+        page->records++;
+        /* The caller lacks access to at least some SKUs of the warehouse. Skip the stock count if
+         * it covers the whole warehouse, or if the caller may read nothing there. Otherwise the
+         * count's SKUs must be checked. */
+        if (count->whole || !caller_may_touch_some(page->run->scoped_caller, NEED_READ, all_skus,
+                                                   count->warehouse)) {
+            return page_skip_record(page, cursor);
+        }
+        page->records += count->totals.lines;
+    } else if (!sends_lines(list, count)) {
         return page_pack_row(page, &reply_count(page->run->arena, id, count)->base, cursor);
     }
-    page->records++;
-    /* The caller lacks access to at least some SKUs of the warehouse. Skip the stock count if it
-     * covers the whole warehouse, or if the caller may read nothing there. Otherwise the count's
-     * SKUs must be checked. */
-    if (count->whole ||
-        !caller_may_touch_some(page->run->scoped_caller, NEED_READ, all_skus, count->warehouse)) {
-        return page_skip_record(page, cursor);
-    }
-    Holdfast__V1__Count *row = reply_count(page->run->arena, id, count);
-    page->records += count->totals.lines;
-    return pause_at(paused, &row->base, row->count_id, cursor);
+    list->row = reply_count(page->run->arena, id, count);
+    return pause_at(&list->paused, &list->row->base, list->row->count_id, cursor);
 }
 
-/* Checks the SKUs of the count at which the list was stopped. */
-static bool check_counted_skus(const struct paused_page *paused, bool *is_shown)
+static bool visit_line_status(void *context, struct bytes sku, const struct count_line *line)
 {
-    const struct query_run *run = paused->page.run;
+    struct count_page *list = context;
+    struct page *page = &list->paused.page;
+    Holdfast__V1__CountLineStatus *status = NEW_MESSAGE(page->run->arena, count_line_status);
+    status->sku = copy_text(page->run->arena, sku);
+    status->counted_at = timestamp(page->run->arena, line->is_counted ? line->counted_ms : 0);
+    status->posted = line->is_posted;
+    list->row->lines[list->row->n_lines++] = status;
+    page->records += RECORDS_PER_SENT_LINE + lot_list_page_cost(line->lots);
+    return list->row->n_lines < list->row->totals->lines;
+}
+
+/* Checks the SKUs of the count at which the list was stopped, and adds its lines if requested. */
+static bool complete_count(struct count_page *list, bool *is_shown)
+{
+    const struct query_run *run = list->paused.page.run;
     struct count_record count;
     bool found;
-    return ledger_get_count(run->ledger, bytes_of_string(paused->document_id), &count, &found,
-                            run->error) &&
-           scope_counted_skus(run->scoped_caller, NEED_READ, run->ledger, &count, is_shown,
-                              run->error);
+    if (!ledger_get_count(run->ledger, bytes_of_string(list->row->count_id), &count, &found,
+                          run->error)) {
+        return false;
+    }
+    *is_shown = shows_all_skus(&list->paused.page, &count);
+    if (!*is_shown && !scope_counted_skus(run->scoped_caller, NEED_READ, run->ledger, &count,
+                                          is_shown, run->error)) {
+        return false;
+    }
+    if (!*is_shown || !sends_lines(list, &count)) {
+        return true;
+    }
+    list->row->lines = (Holdfast__V1__CountLineStatus **)must_alloc(
+        run->arena, list->row->totals->lines * sizeof(void *));
+    return ledger_scan_count_lines(run->ledger, &count, visit_line_status, list, run->error);
 }
 
 bool query_run_list_counts(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListCountsRequest *request = decoded;
-    struct paused_page paused = {.page = page_of(run, request->page_size),
-                                 .cursor = page_token_decode(run->arena, request->page_token)};
+    struct count_page list = {
+        .paused = {.page = page_of(run, request->page_size),
+                   .cursor = page_token_decode(run->arena, request->page_token)},
+        .with_lines = request->with_lines};
+    struct paused_page *paused = &list.paused;
     bool is_shown = false;
     do {
-        if (!ledger_list_counts(run->ledger, paused.cursor, visit_count, &paused, run->error) ||
-            (paused.row != NULL && !check_counted_skus(&paused, &is_shown))) {
+        if (!ledger_list_counts(run->ledger, paused->cursor, visit_count, &list, run->error) ||
+            (paused->row != NULL && !complete_count(&list, &is_shown))) {
             return false;
         }
-    } while (paused.row != NULL && resume(&paused, is_shown));
+    } while (paused->row != NULL && resume(paused, is_shown));
     Holdfast__V1__ListCountsResponse response = HOLDFAST__V1__LIST_COUNTS_RESPONSE__INIT;
-    PAGE_ANSWER(&paused.page, NULL, &response);
+    PAGE_ANSWER(&paused->page, NULL, &response);
     return true;
 }
 

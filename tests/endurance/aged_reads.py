@@ -53,6 +53,7 @@ def requests_of(shop):
         "ListTransfers closed": {"closed": True},
         "GetCount": count,
         "ListCounts": {},
+        "ListCounts with lines": {"with_lines": True},
         "ListCountLines different": {**count, "which": "DIFFERENT"},
         "ListCountLines to count": {**count, "which": "TO_COUNT"},
         "GetOrder": {"order_id": shop.paid[0]},

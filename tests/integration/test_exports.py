@@ -18,7 +18,7 @@ from holdfast.v1 import ledger_pb2 as api
 from import_case import REFUSED, USAGE, FeedCase, text_of
 from secured_node import SecuredNode
 
-from cluster import list_all
+from cluster import Client, list_all
 
 DENIED = 3
 
@@ -285,6 +285,7 @@ LISTS = (
     "quota list",
     "count list",
     "count show whole",
+    "count due --every-c 30d",
     "warehouse list",
     "pool list",
     "transfer list",
@@ -323,6 +324,7 @@ class Calls(ExportCase):
                     "transfer ship closed{0} s{0}=1 --to 2",
                     "transfer receive closed{0}",
                     "count open c{0} s{0} --warehouse 2",
+                    "stock set due{0} 1 --warehouse 2",
                 )
             ]
             self.batch(lines)
@@ -341,9 +343,9 @@ class Calls(ExportCase):
                 self.assertGreaterEqual(len(self.json_lines(*words)), 100)
                 self.assertLess(calls_of(self.endpoints) - before, 12)
 
-    def test_count_due_skips_lines_that_the_totals_rule_out(self):
-        """A count takes one call, two if it is partly counted, and none if it was cancelled before any posting."""
-        self.load(text_of(dict.fromkeys("ABCDEFG", 1)))
+    def test_count_due_makes_calls_only_for_long_counts(self):
+        long = [f"s{number:04}" for number in range(1001)]
+        self.load(text_of(dict.fromkeys([*"ABCDEFG", *long], 1)))
 
         def due():
             before = calls_of(self.endpoints)
@@ -352,15 +354,45 @@ class Calls(ExportCase):
 
         _, base = due()
         for commands, skus, calls in (
-            (["open a A"], "BCDEFG", 1),
+            (["open long " + " ".join(long), "submit long s0000=1"], "ABCDEFG", 2),
+            (["open a A"], "BCDEFG", 2),
             (["open b B", "submit b B=1"], "CDEFG", 2),
-            (["open c C D", "submit c C=1"], "EFG", 4),
-            (["open e E", "submit e E=1", "post e"], "FG", 5),
-            (["open f F", "submit f F=1", "cancel f"], "FG", 5),
+            (["open c C D", "submit c C=1"], "EFG", 2),
+            (["open e E", "submit e E=1", "post e"], "FG", 2),
+            (["open f F", "submit f F=1", "cancel f"], "FG", 2),
+            (["open whole", "submit whole F=1"], "", 5),
         ):
             for command in commands:
                 self.holdfast("count", *command.split())
-            self.assertEqual(due(), (skus, base + calls), commands)
+            self.assertEqual(due(), (skus, base + calls), commands[-1])
+
+    def test_long_counts_shorten_the_page(self):
+        skus = [f"s{number:04}" for number in range(1000)]
+        self.load(text_of(dict.fromkeys(skus, 0)))
+        for name in "abcde":
+            self.holdfast("count", "open", name, *skus)
+            self.holdfast("count", "cancel", name)
+        call = self.cluster.leader().stubs.ledger.ListCounts
+        first = call(api.ListCountsRequest(with_lines=True))
+        second = call(api.ListCountsRequest(with_lines=True, page_token=first.next_page_token))
+        self.assertEqual([[count.count_id for count in page.counts] for page in (first, second)], [[*"abc"], [*"de"]])
+        self.assertEqual([line.sku for line in second.counts[0].lines], skus)
+        self.assertEqual([len(count.lines) for count in call(api.ListCountsRequest()).counts], [0] * 5)
+
+    def test_a_scoped_user_gets_only_the_lines_of_its_counts(self):
+        node = SecuredNode(self)
+        node.run("import", self.write("sku,warehouse,on_hand\na1,1,1\na2,1,1\nb,1,1\na1,2,1\n"))
+        for words in ("own a1", "mixed a2 b", "elsewhere a1 --warehouse 2"):
+            node.run("count", "open", *words.split())
+        for role, expected in (
+            ("read@1", {"mixed": ["a2", "b"], "own": ["a1"]}),
+            ("read:a", {"elsewhere": ["a1"], "own": ["a1"]}),
+        ):
+            token = node.add_token(re.sub(r"\W", "-", role), role)
+            client = Client([node.address], token=token)
+            self.addCleanup(client.close)
+            counts = client.call("ListCounts", api.ListCountsRequest(with_lines=True)).counts
+            self.assertEqual({count.count_id: [line.sku for line in count.lines] for count in counts}, expected)
 
     def test_long_transfers_shorten_the_page(self):
         lines = [f"s{number:04}=1" for number in range(1500)]

@@ -51,7 +51,8 @@ class Upgrade(ImportCase):
             self.assertIn("upgrade all nodes", self.holdfast("export", *export, status=USAGE).stderr)
         self.assertEqual([each.read_text() for each in self.directory.iterdir()], ["before"])
         value = ("report", "value", "--costs", self.write("sku,unit_cost\ns5,2\n"))
-        self.assertIn("older than the client", self.holdfast(*value, status=USAGE).stderr)
+        for command in (value, ("count", "due")):
+            self.assertIn("older than the client", self.holdfast(*command, status=USAGE).stderr)
         self.assertEqual([self.holdfast(*search).stdout for search in searches], found)
         self.assertEqual([row["on_hand"] for row in self.json_lines("export", "stock") if row["lot"]], [2, 4])
 

@@ -743,6 +743,12 @@ typedef struct hf_v1_list_transfers_response {
     const char *next_page_token;
 } hf_v1_list_transfers_response;
 
+typedef struct hf_v1_count_line_status {
+    const char *sku;
+    int64_t counted_at_ms; /* absent if not counted yet */
+    bool posted;
+} hf_v1_count_line_status;
+
 typedef struct hf_v1_count {
     const char *count_id;
     uint32_t warehouse;
@@ -754,6 +760,11 @@ typedef struct hf_v1_count {
     const char *actor;
     const char *reason;
     const hf_v1_count_totals *totals;
+    size_t lines_count;
+    /* By SKU. Only in ListCounts with with_lines, and only if the count has at most 1,000 lines;
+     * otherwise use ListCountLines. A count of a whole warehouse has no lines for uncounted
+     * SKUs. */
+    const hf_v1_count_line_status *const *lines;
 } hf_v1_count;
 
 typedef struct hf_v1_get_count_response {
@@ -1429,6 +1440,7 @@ typedef struct hf_v1_list_counts_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    bool with_lines; /* include each count's `lines`; pages may then be shorter */
 } hf_v1_list_counts_request;
 
 /* Lists the counts opened in the last 90 days, by id. */

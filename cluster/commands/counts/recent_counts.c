@@ -1,6 +1,8 @@
 /* recent_counts.c - see recent_counts.h. */
 #include "recent_counts.h"
 
+#include <holdfast/messages.h>
+
 #include "cli/pages.h"
 #include "files/stock_keys.h"
 
@@ -9,8 +11,8 @@ static struct counted_level *level_at(const struct recent_counts *counts, uint32
     return (struct counted_level *)(void *)counts->levels.data + number;
 }
 
-static void add_line(struct recent_counts *counts, const hf_count *count,
-                     const hf_counted_line *line)
+static void add_line(struct recent_counts *counts, const hf_v1_count *count,
+                     const hf_v1_count_line_status *line)
 {
     uint32_t next_number = counts->keys.count;
     uint32_t number = stock_keys_add(&counts->keys, bytes_of_string(line->sku), count->warehouse);
@@ -27,11 +29,10 @@ static void add_line(struct recent_counts *counts, const hf_count *count,
 }
 
 /* Adds the counted or the uncounted lines of a stock count, depending on `which`. If the count was
- * purged after it was listed, the ledger refuses the query. Returns the number of lines added. */
-static size_t add_lines(struct recent_counts *counts, struct cli *cli, const hf_count *count,
-                        hf_count_lines which)
+ * purged after it was listed, the ledger refuses the query. */
+static void add_lines(struct recent_counts *counts, struct cli *cli, const hf_v1_count *count,
+                      hf_count_lines which)
 {
-    size_t added = 0;
     struct pages pages = pages_of(cli, NULL);
     while (pages_next(&pages)) {
         hf_counted_list *page;
@@ -40,27 +41,31 @@ static size_t add_lines(struct recent_counts *counts, struct cli *cli, const hf_
                                               pages.token, &cli->reading.options, &page));
         bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
-            add_line(counts, count, &page->items[i]);
-            added++;
+            const hf_counted_line *line = &page->items[i];
+            const hf_v1_count_line_status status = {
+                .sku = line->sku, .counted_at_ms = line->counted_at_ms, .posted = line->posted};
+            add_line(counts, count, &status);
         }
     }
-    return added;
 }
 
-static void add_count(struct recent_counts *counts, struct cli *cli, const hf_count *count)
+static void add_count(struct recent_counts *counts, struct cli *cli, const hf_v1_count *count)
 {
-    const hf_count_totals *totals = &count->totals;
-    bool needs_counted = totals->posted > 0; /* only posted lines matter in a closed count */
+    bool is_open = count->state == HF_COUNT_OPEN;
+    bool has_all_lines = count->lines_count > 0 && !(is_open && count->whole);
     id_table_add(&counts->ids, bytes_of_string(count->count_id));
-    /* Read the uncounted lines first, so that a line that is counted meanwhile is not missed. The
-     * totals of a whole count do not include its uncounted lines. */
-    if (count->state == HF_COUNT_OPEN) {
-        size_t uncounted = count->whole || totals->counted < totals->lines
-                               ? add_lines(counts, cli, count, HF_LINES_TO_COUNT)
-                               : 0;
-        needs_counted = count->whole || uncounted < totals->lines;
+    if (has_all_lines) {
+        for (size_t i = 0; i < count->lines_count; i++) {
+            add_line(counts, count, count->lines[i]);
+        }
+        return;
     }
-    if (needs_counted && cli->exit_code == EXIT_CODE_DONE) {
+    /* Read the uncounted lines first, so that a line that is counted meanwhile is not missed. */
+    if (is_open) {
+        add_lines(counts, cli, count, HF_LINES_TO_COUNT);
+    }
+    /* Only posted lines matter in a closed count. */
+    if ((is_open || count->totals->posted > 0) && cli->exit_code == EXIT_CODE_DONE) {
         add_lines(counts, cli, count, HF_LINES_COUNTED);
     }
 }
@@ -69,13 +74,17 @@ bool recent_counts_read(struct recent_counts *counts, struct cli *cli, uint32_t 
 {
     struct pages pages = pages_of(cli, NULL);
     while (pages_next(&pages)) {
-        hf_count_list *page;
-        hf_verdict verdict = CLI_CALL(cli, hf_list_counts(cli->client, LIMIT_PAGE_ROWS, pages.token,
-                                                          &cli->reading.options, &page));
+        const hf_v1_list_counts_request query = {.size = sizeof query,
+                                                 .page_size = LIMIT_PAGE_ROWS,
+                                                 .page_token = pages.token,
+                                                 .with_lines = true};
+        hf_v1_list_counts_response *page;
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_counts(cli->client, &query, &cli->reading.options, &page));
         bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count && cli->exit_code == EXIT_CODE_DONE; i++) {
-            if (warehouse == 0 || page->items[i].warehouse == warehouse) {
-                add_count(counts, cli, &page->items[i]);
+            if (warehouse == 0 || page->items[i]->warehouse == warehouse) {
+                add_count(counts, cli, page->items[i]);
             }
         }
         pages.more = pages.more && cli->exit_code == EXIT_CODE_DONE;
