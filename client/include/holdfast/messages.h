@@ -1418,6 +1418,7 @@ typedef struct hf_v1_list_transfers_request {
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
     bool closed; /* list the closed transfers instead; requires ledger version 4 */
+    uint64_t unused; /* keeps the next members out of an earlier version's padding */
     bool with_lines; /* include each transfer's `lines` and `progress`; pages may then be shorter */
 } hf_v1_list_transfers_request;
 
@@ -1530,6 +1531,7 @@ typedef struct hf_v1_list_history_request {
     const char *order_id;
     bool newest_first;
     bool all_skus; /* all SKUs, in log order unless by_stock_level is set */
+    uint64_t unused; /* keeps the next members out of an earlier version's padding */
     /* With all_skus: sorts by SKU, then by warehouse, then oldest first. This reads much of the
      * history several times faster than log order does. It cannot be combined with order_id or
      * newest_first. */
