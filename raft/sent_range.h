@@ -6,9 +6,9 @@
  * entries at every heartbeat. On a slow link, those copies would displace all new entries.
  *
  * A connection delivers in order, and each result echoes the time of the last append that arrived.
- * Once the follower echoes a later time than that of the range, its entries have arrived or are
- * lost, and may be sent again. Waiting for a rejection instead would not do: if the last frames are
- * lost, empty probes succeed forever.
+ * Once the follower echoes a later time than that of the range, or rejects an append of that time,
+ * its entries have arrived or are lost, and may be sent again. Waiting only for a rejection would
+ * not do: if the last frames are lost, empty probes succeed forever.
  */
 #ifndef RAFT_SENT_RANGE_H
 #define RAFT_SENT_RANGE_H

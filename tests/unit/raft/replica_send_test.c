@@ -183,13 +183,28 @@ static void new_entries_do_not_postpone_the_repeat_of_a_lost_one(void **state)
     fixture_submit(fixture, "second");
     heartbeat(fixture);
     assert_int_equal(take_sent(fixture), 1);
-    reply(fixture, fixture_append_rejection(TERM, lost, lost - 1), fixture->now_ms);
+    reply(fixture, fixture_append_rejection(TERM, lost, lost - 1), fixture->now_ms - 1);
     fixture_submit(fixture, "third");
     heartbeat(fixture);
     assert_int_equal(take_sent(fixture), 0);
     reply(fixture, fixture_append_success(TERM, lost - 1), fixture->now_ms);
     heartbeat(fixture);
     assert_int_equal(take_sent(fixture), 3);
+    fixture_free(fixture);
+}
+
+/* Otherwise a follower that drops appends would get one of them every two heartbeats. */
+static void a_rejection_of_the_last_append_lets_it_be_repeated(void **state)
+{
+    (void)state;
+    struct fixture *fixture = with_silent_follower();
+    uint64_t lost = fixture->log_last;
+    fixture_submit(fixture, "second");
+    heartbeat(fixture);
+    assert_int_equal(take_sent(fixture), 1);
+    reply(fixture, fixture_append_rejection(TERM, lost, lost - 1), fixture->now_ms);
+    heartbeat(fixture);
+    assert_int_equal(take_sent(fixture), 2);
     fixture_free(fixture);
 }
 
@@ -301,6 +316,7 @@ int main(void)
         cmocka_unit_test(a_new_term_has_nothing_in_transit),
         cmocka_unit_test(a_new_entry_does_not_wait_for_those_in_transit),
         cmocka_unit_test(new_entries_do_not_postpone_the_repeat_of_a_lost_one),
+        cmocka_unit_test(a_rejection_of_the_last_append_lets_it_be_repeated),
         cmocka_unit_test(a_distant_follower_regains_its_lag_after_a_restart),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
