@@ -104,7 +104,8 @@ bool ledger_check_last_index(const struct ledger_command *command, const struct 
 {
     if (command->has_expected_last_index &&
         command->expected_last_index != slot->record.last_index) {
-        result->message = "the stock level has changed since it was read; read it again";
+        result->message = "the stock level has changed since it was read; read it again, and use a "
+                          "new request id";
         return false;
     }
     return true;
