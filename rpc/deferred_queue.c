@@ -9,11 +9,12 @@
 
 #include <assert.h>
 
-static void run_items(struct deferred_queue *queue)
+static void run_items(struct deferred_queue *queue, bool is_after_io)
 {
     /* Run only the items that are already queued. Otherwise two items that add each other would
      * block the loop forever. */
     queue->pass++;
+    queue->is_after_io = is_after_io;
     while (queue->first != NULL && queue->first->pass < queue->pass) {
         struct deferred_item *item = queue->first;
         deferred_queue_remove(queue, item);
@@ -23,12 +24,12 @@ static void run_items(struct deferred_queue *queue)
 
 static void on_prepare(uv_prepare_t *handle)
 {
-    run_items(handle->data);
+    run_items(handle->data, false);
 }
 
 static void on_check(uv_check_t *handle)
 {
-    run_items(handle->data);
+    run_items(handle->data, true);
 }
 
 static void on_idle(uv_idle_t *handle)

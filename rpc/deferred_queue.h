@@ -29,6 +29,7 @@ struct deferred_queue {
     struct deferred_item *first;
     struct deferred_item *last;
     uint64_t pass;
+    bool is_after_io; /* the current pass follows the iteration's I/O events */
     bool closing;
     unsigned open_handles;
     void (*closed)(void *context);

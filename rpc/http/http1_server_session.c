@@ -336,6 +336,7 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     }
     session->pending = (struct buffer){0};
     base->has_input = false;
+    base->has_next_request = false;
     size_t used = 0;
     if (!session->discards_input && !session->is_paused && input.len != 0) {
         base->in_callback = true;
@@ -346,6 +347,8 @@ static bool receive(struct server_session *base, struct bytes data, struct error
         buffer_append(&session->pending, input.data + used, input.len - used);
     }
     buffer_free(&leftover);
+    base->has_next_request = session->pending.len != 0;
+    base->is_dropped &= !base->has_next_request; /* the handler ran before that was known */
     if (session->is_half_closed && !session->is_paused) {
         session->discards_input = true; /* a partial request can never be completed */
     }

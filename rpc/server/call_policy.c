@@ -50,10 +50,11 @@ static void observe_socket(struct rpc_call *call, bool input_has_ended)
     }
 }
 
+/* The connection stays open for a pipelined request, which may be a payment. */
 static void drop_connection(struct server_session *session)
 {
     session->registry->calls_abandoned++;
-    session->is_dropped = true;
+    session->is_dropped = !session->has_next_request;
     session->wake(session->owner);
 }
 
@@ -96,18 +97,17 @@ static bool enter_shedder(struct rpc_call *call)
     }
     if (call->left_ms != 0) {
         shedder_count_missed(shedder, waited_ms(call), registry->now_ms);
-        return true;
+    } else if (shedder_admit(shedder, MAX(waited_ms(call), registry->read_delay_ms),
+                             registry->now_ms)) {
+        call->shedder = shedder;
     }
-    if (!shedder_admit(shedder, waited_ms(call), registry->now_ms)) {
-        return false;
-    }
-    call->shedder = shedder;
-    return true;
+    registry->sheds_until_ms = MAX(registry->sheds_until_ms, shedder->sheds_until_ms);
+    return call->left_ms != 0 || call->shedder != NULL;
 }
 
 static enum shedder_outcome outcome_of(const struct rpc_call *call, enum rpc_status status)
 {
-    if (status == RPC_CANCELLED || status == RPC_DEADLINE_EXCEEDED) {
+    if (call->left_ms != 0 || status == RPC_CANCELLED || status == RPC_DEADLINE_EXCEEDED) {
         return SHEDDER_TIMED_OUT;
     }
     if (status != RPC_UNAVAILABLE && status != RPC_UNKNOWN && status != RPC_RESOURCE_EXHAUSTED) {
@@ -121,6 +121,10 @@ static enum shedder_outcome outcome_of(const struct rpc_call *call, enum rpc_sta
 
 void call_policy_count_outcome(struct rpc_call *call, enum rpc_status status)
 {
+    /* If reading is the bottleneck, the close is still unread when the call is answered. */
+    if (call->session != NULL && call->left_ms == 0 && waited_ms(call) >= RPC_DEPARTURE_MS) {
+        observe_socket(call, false);
+    }
     shedder_finish(call->shedder, outcome_of(call, status), waited_ms(call),
                    call->registry->now_ms);
     call->shedder = NULL;

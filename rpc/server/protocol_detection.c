@@ -89,6 +89,7 @@ static void open_session(struct server_connection *connection, bool is_http2)
     connection->session->uses_tls = connection->tls != NULL;
     connection->session->subject = server_tls_subject(connection);
     connection->session->tls = server_tls_session(connection);
+    connection->read_turn.is_http2 = is_http2;
     connection->state = CONNECTION_OPEN;
     if (!is_http2) {
         set_keepalive(connection);

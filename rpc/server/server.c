@@ -283,6 +283,8 @@ struct rpc_server *rpc_server_open(uv_loop_t *loop, const struct rpc_server_conf
     server->deadline_timer.data = server;
     server->sweep_timer.data = server;
     deferred_queue_open(&server->shared.deferred_work, loop);
+    read_budget_init(&server->shared.read_budget);
+    server->shared.queued_reads.run = server_connection_read_queued;
     server->open_resources = 3; /* the two timers and the deferred-work queue */
     if (!listen_on(server, config->address, error)) {
         rpc_server_close(server, NULL, NULL);

@@ -19,9 +19,10 @@
  * Closing a socket with unread input would reset it, which can destroy data that the client has not
  * read yet.
  *
- * Back-pressure: reading stops in two cases:
+ * Back-pressure: reading stops in these cases:
  * - A write is blocked, and more than send_bytes_per_connection is queued behind it.
  * - The session has buffered too much input.
+ * - The connection waits for its turn (read_budget.h).
  *
  * Output can also pile up because the client's flow-control windows are closed. Reading must then
  * continue, so that the window updates get through. In that case, the server applies back-pressure
@@ -30,8 +31,10 @@
  * A connection that makes no progress for the stall timeout is closed (server_timeouts.c).
  */
 #include <assert.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/address.h"
 #include "base/limits.h"
@@ -113,6 +116,7 @@ void server_connection_close(struct server_connection *connection, const char *r
                              reason);
     }
     deferred_queue_remove(&shared->deferred_work, &connection->item);
+    read_budget_remove(&connection->read_turn);
     if (connection->session != NULL) {
         server_session_disconnect(connection->session);
     }
@@ -174,10 +178,17 @@ void server_connection_linger(struct server_connection *connection)
 
 /* ---- sending ---- */
 
-/* uv_now identifies the iteration, because it does not advance while events are handled. */
-static bool may_read(struct read_budget *budget, uint64_t *last_round, uv_loop_t *loop)
+/* Queues the connection if it may not read now. uv_now identifies the iteration, because it does
+ * not advance while events are handled. */
+static bool may_read(struct server_connection *connection)
 {
-    return read_budget_allows(budget, last_round, uv_now(loop), uv_hrtime() / 1000000);
+    struct server_shared *shared = connection->shared;
+    if (read_budget_allows(&shared->read_budget, &connection->read_turn, uv_now(shared->loop),
+                           uv_hrtime() / 1000000)) {
+        return true;
+    }
+    deferred_queue_add(&shared->deferred_work, &shared->queued_reads);
+    return false;
 }
 
 /* Returns whether the connection may keep reading. It may not if the session has buffered too
@@ -239,15 +250,10 @@ static void flush(struct server_connection *connection)
     }
 }
 
-/* Processes input that the session buffered earlier, if its budget allows that. */
+/* Processes input that the session buffered earlier. */
 static void process_buffered_input(struct server_connection *connection)
 {
-    struct server_shared *shared = connection->shared;
-    if (!may_read(&shared->buffer_budget, &connection->buffer_round, shared->loop)) {
-        deferred_queue_add(&shared->deferred_work, &connection->item);
-        return;
-    }
-    shared->registry->now_ms = server_connection_now_ms(connection);
+    connection->shared->registry->now_ms = server_connection_now_ms(connection);
     server_connection_feed(connection, (struct bytes){NULL, 0});
     if (connection->state == CONNECTION_OPEN && has_buffer_space(connection)) {
         server_connection_start_reading(connection);
@@ -268,7 +274,7 @@ static void on_deferred(struct deferred_item *item)
         server_connection_close(connection, NULL);
         return;
     }
-    if (connection->session->has_input) {
+    if (connection->session->has_input && may_read(connection)) {
         process_buffered_input(connection);
     }
     if (connection->state == CONNECTION_OPEN && !connection->wire.busy) {
@@ -313,8 +319,8 @@ static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
     (void)suggested;
     struct server_connection *connection = handle->data;
     struct server_shared *shared = connection->shared;
-    if (!may_read(&shared->socket_budget, &connection->socket_round, handle->loop)) {
-        *out = uv_buf_init(NULL, 0); /* leave the input in the socket until the next iteration */
+    if (!may_read(connection)) {
+        *out = uv_buf_init(NULL, 0); /* leave the input in the socket until the connection's turn */
         return;
     }
     *out = uv_buf_init(shared->read_buffer, (unsigned)shared->read_buffer_bytes);
@@ -329,8 +335,7 @@ void server_connection_feed(struct server_connection *connection, struct bytes i
         return;
     }
     if (!has_buffer_space(connection)) {
-        uv_read_stop((uv_stream_t *)&connection->tcp);
-        connection->reading = false;
+        server_connection_stop_reading(connection);
     }
     server_connection_wake(connection);
     shared->on_received(shared);
@@ -344,7 +349,7 @@ static void on_eof(struct server_connection *connection)
         server_connection_close(connection, NULL);
         return;
     }
-    connection->reading = false; /* libuv stops reading at EOF */
+    server_connection_stop_reading(connection);
     connection->is_half_closed = true;
     connection->shared->registry->now_ms = server_connection_now_ms(connection);
     server_session_half_close(session);
@@ -354,7 +359,8 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
 {
     struct server_connection *connection = stream->data;
     if (len == UV_ENOBUFS) {
-        return; /* on_alloc deferred the read */
+        server_connection_stop_reading(connection); /* on_alloc has queued it */
+        return;
     }
     if (len == UV_EOF) {
         on_eof(connection);
@@ -399,6 +405,65 @@ void server_connection_start_reading(struct server_connection *connection)
     connection->reading = true;
 }
 
+void server_connection_stop_reading(struct server_connection *connection)
+{
+    uv_read_stop((uv_stream_t *)&connection->tcp);
+    connection->reading = false;
+}
+
+/* Reads once without polling, and then leaves the socket to libuv again. */
+static void read_socket(struct server_connection *connection)
+{
+    uv_os_fd_t fd;
+    int result = uv_fileno((uv_handle_t *)&connection->tcp, &fd);
+    assert(result == 0); /* a closed connection is not queued */
+    server_connection_start_reading(connection);
+    struct server_shared *shared = connection->shared;
+    uv_buf_t buffer = uv_buf_init(shared->read_buffer, (unsigned)shared->read_buffer_bytes);
+    ssize_t len = read(fd, buffer.base, buffer.len);
+    if (len >= 0) {
+        on_read((uv_stream_t *)&connection->tcp, len > 0 ? len : UV_EOF, &buffer);
+    } else if (errno != EAGAIN && errno != EINTR) {
+        server_connection_close(connection, NULL); /* the client disconnected or is unreachable */
+    }
+}
+
+/* Returns false if no connection is queued, or no time is left. */
+static bool read_next(struct server_shared *shared)
+{
+    uint64_t now_ms = uv_now(shared->loop);
+    bool is_shedding = now_ms < shared->registry->sheds_until_ms; /* see shedder.h */
+    struct read_turn *turn =
+        read_budget_next(&shared->read_budget, is_shedding, now_ms, uv_hrtime() / 1000000);
+    if (turn == NULL) {
+        return false;
+    }
+    struct server_connection *connection =
+        (struct server_connection *)(void *)((char *)turn -
+                                             offsetof(struct server_connection, read_turn));
+    shared->registry->read_delay_ms = read_budget_delay_ms(&shared->read_budget, now_ms);
+    if (connection->state == CONNECTION_OPEN && connection->session->has_input) {
+        process_buffered_input(connection);
+    } else {
+        read_socket(connection);
+    }
+    shared->registry->read_delay_ms = 0;
+    return true;
+}
+
+void server_connection_read_queued(struct deferred_item *queued_reads)
+{
+    struct server_shared *shared =
+        (struct server_shared *)(void *)((char *)queued_reads -
+                                         offsetof(struct server_shared, queued_reads));
+    /* The pass before polling has another uv_now, and would get a second budget. */
+    while (shared->deferred_work.is_after_io && read_next(shared)) {
+    }
+    if (read_budget_has_queued(&shared->read_budget)) {
+        deferred_queue_add(&shared->deferred_work, queued_reads);
+    }
+}
+
 /* ---- for server.c ---- */
 
 void server_connection_finish(struct server_connection *connection)
@@ -440,8 +505,6 @@ void server_connection_accept(struct server_shared *shared, uv_stream_t *listene
     connection->opened_ms = uv_now(shared->loop);
     connection->progress_ms = connection->opened_ms;
     connection->last_input_ms = connection->opened_ms;
-    connection->socket_round = shared->socket_budget.round;
-    connection->buffer_round = shared->buffer_budget.round;
     connection->item.run = on_deferred;
     int result = uv_tcp_init(shared->loop, &connection->tcp);
     assert(result == 0); /* cannot fail, because no socket is created yet */

@@ -29,11 +29,9 @@ struct server_shared {
     struct deferred_queue deferred_work;
     char *read_buffer; /* shared, because libuv reads one connection at a time */
     size_t read_buffer_bytes;
-    /* Sockets and buffered input are read in different phases of the loop, so they cannot share
-     * their rounds. */
-    struct read_budget socket_budget;
-    struct read_budget buffer_budget;
-    struct tls_context *tls; /* NULL if TLS is disabled */
+    struct read_budget read_budget;
+    struct deferred_item queued_reads; /* runs server_connection_read_queued */
+    struct tls_context *tls;           /* NULL if TLS is disabled */
     bool tls_only;
     struct tls_shared tls_shared;
     struct server_connection *connections;
@@ -45,6 +43,8 @@ struct server_shared {
 
 /* Accepts the pending connection of `listener`. A connection over the limit is closed at once. */
 void server_connection_accept(struct server_shared *shared, uv_stream_t *listener);
+/* Lets the connections in the read budget's queue read, while there is time. */
+void server_connection_read_queued(struct deferred_item *queued_reads);
 /* Writes as much pending output as the socket accepts without blocking, then closes the
  * connection. */
 void server_connection_finish(struct server_connection *connection);

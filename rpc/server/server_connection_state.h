@@ -31,8 +31,7 @@ struct server_connection {
     enum connection_state state;
     struct buffer initial_input; /* in NEW, the plaintext received so far */
     struct server_tls *tls;      /* NULL without TLS */
-    uint64_t socket_round;       /* of the last read from the socket (read_budget.h) */
-    uint64_t buffer_round;       /* likewise for buffered input */
+    struct read_turn read_turn;
     bool reading;
     bool is_half_closed; /* the client has half-closed, and waits for responses */
     bool is_shutting_down;
@@ -67,6 +66,7 @@ void server_connection_report_drop(struct server_connection *connection, const c
 void server_connection_linger(struct server_connection *connection);
 /* Starts reading, unless the connection is already reading or the client has half-closed. */
 void server_connection_start_reading(struct server_connection *connection);
+void server_connection_stop_reading(struct server_connection *connection);
 /* Schedules a flush. Sessions call this when they may have output or may have finished. */
 void server_connection_wake(void *connection);
 /* Passes plaintext input to the session of an OPEN connection. */

@@ -126,8 +126,9 @@ struct server_session {
     bool frees_buffers;
     bool has_unsent_replies; /* replies were left unsent after the last flush */
     bool disconnected;
-    bool
-        is_dropped; /* the client has left: the owner must close the connection, and send nothing */
+    /* The client has left: the owner must close the connection, and send nothing. */
+    bool is_dropped;
+    bool has_next_request;   /* HTTP/1.1 input is buffered behind the current request */
     bool in_callback;        /* `receive` or `gather` is running; neither may be re-entered */
     bool failed;             /* the owner must close the connection; `fault` has the reason */
     bool has_protocol_error; /* a protocol error is being sent; `protocol_error` has its text */

@@ -66,8 +66,7 @@ void server_tls_defer(struct server_connection *connection, struct bytes input)
         tls->has_next_step = true;
         connection->shared->tls_shared.pending_handshakes++;
     }
-    uv_read_stop((uv_stream_t *)&connection->tcp);
-    connection->reading = false;
+    server_connection_stop_reading(connection);
     deferred_queue_add(&connection->shared->deferred_work, &connection->item);
 }
 

@@ -12,8 +12,11 @@
  *
  * The target wait is then a third of the time after which those calls were given up. The caller may
  * have as many calls in flight as the server answers in that time. A call is also refused if half
- * of that time has passed before the server reads it. Shedding ends once no call has been refused,
- * or has waited for half of the target, for SHED_MEMORY_MS.
+ * of that time has passed before the server reads it, or reads an earlier one. Shedding ends once
+ * no call has been refused, or has waited for half of the target, for SHED_MEMORY_MS.
+ *
+ * Meanwhile the server reads its newest input first. A call whose caller has left costs almost as
+ * much as an order, so a server that read in order could find only such calls from then on.
  *
  * It does no I/O, and nothing can fail. `now_ms` must never decrease.
  */

@@ -17,8 +17,8 @@
 #include "server/read_budget.h"
 
 /* The longest sleep for an entry of small commands. Heartbeats wait meanwhile. */
-#define ENTRY_US     25000
-#define MIN_SLEEP_US 2000
+#define ENTRY_US    25000
+#define MIN_WAIT_US 2000
 
 __typeof__(proposer_new) __real_proposer_new, __wrap_proposer_new;
 __typeof__(proposer_add) __real_proposer_add, __wrap_proposer_add;
@@ -26,6 +26,7 @@ __typeof__(proposer_flush) __real_proposer_flush, __wrap_proposer_flush;
 __typeof__(proposer_applied) __real_proposer_applied, __wrap_proposer_applied;
 __typeof__(proposer_abandon) __real_proposer_abandon, __wrap_proposer_abandon;
 __typeof__(read_budget_allows) __real_read_budget_allows, __wrap_read_budget_allows;
+__typeof__(read_budget_next) __real_read_budget_next, __wrap_read_budget_next;
 
 static const struct core *own_core;
 static long line_us;
@@ -50,7 +51,8 @@ static void sleep_us(long us)
     nanosleep(&(struct timespec){us / 1000000, us % 1000000 * 1000}, NULL);
 }
 
-/* Sleeps in proportion to the processor time that was used since the last call. */
+/* Waits in proportion to the processor time that was used since the last call. It spins, because
+ * work after a sleep takes several times as long, which the factor would multiply. */
 static void slow_down(void)
 {
     static long last_cpu_us;
@@ -61,19 +63,27 @@ static void slow_down(void)
     long cpu_us = clock_us(CLOCK_THREAD_CPUTIME_ID);
     owed_us += core_is_caught_up_leader(own_core) ? (cpu_us - last_cpu_us) * (factor - 1) : 0;
     last_cpu_us = cpu_us;
-    if (owed_us >= MIN_SLEEP_US) {
-        long since_us = clock_us(CLOCK_MONOTONIC);
-        sleep_us(owed_us);
-        owed_us -= clock_us(CLOCK_MONOTONIC) - since_us;
+    if (owed_us >= MIN_WAIT_US) {
+        long until_us = clock_us(CLOCK_MONOTONIC) + owed_us;
+        while (owed_us > 0) {
+            owed_us = until_us - clock_us(CLOCK_MONOTONIC);
+        }
         last_cpu_us = clock_us(CLOCK_THREAD_CPUTIME_ID);
     }
 }
 
-bool __wrap_read_budget_allows(struct read_budget *budget, uint64_t *last_round,
+bool __wrap_read_budget_allows(struct read_budget *budget, struct read_turn *turn,
                                uint64_t iteration_ms, uint64_t now_ms)
 {
     slow_down();
-    return __real_read_budget_allows(budget, last_round, iteration_ms, now_ms);
+    return __real_read_budget_allows(budget, turn, iteration_ms, now_ms);
+}
+
+struct read_turn *__wrap_read_budget_next(struct read_budget *budget, bool newest_first,
+                                          uint64_t iteration_ms, uint64_t now_ms)
+{
+    slow_down();
+    return __real_read_budget_next(budget, newest_first, iteration_ms, now_ms);
 }
 
 struct proposer *__wrap_proposer_new(const struct proposer_env *env,

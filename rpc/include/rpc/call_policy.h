@@ -17,7 +17,7 @@
 
 /* In the order of decreasing importance. */
 enum rpc_call_policy {
-    /* The call records something that has already happened. Only its deadline cancels it. */
+    /* The call records something that has already happened. It outlives its connection. */
     RPC_POLICY_ESSENTIAL = -1,
     RPC_POLICY_NONE,
     /* The call is harmful once its caller has left, so it is cancelled at that moment. */

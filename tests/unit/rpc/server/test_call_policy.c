@@ -85,6 +85,40 @@ static void a_close_that_is_still_unread_counts(void **state)
     }
 }
 
+static void a_request_behind_a_refused_one_is_still_read(void **state)
+{
+    (void)state;
+    struct web_fixture *fixture = open_with(HOLD HOLD, 2000);
+    kernel.packet_ms += 1000;
+    kernel.has_ended = true;
+    assert_false(set_policy(fixture, RPC_POLICY_SHEDDABLE));
+    assert_int_equal(fixture->registry->calls_abandoned, 1);
+    assert_false(fixture->session->is_dropped);
+    rpc_call_reply(fixture->held, BYTES_LITERAL(""));
+    fixture->held = NULL;
+    web_talk(fixture, "");
+    assert_non_null(fixture->held);
+    assert_true(set_policy(fixture, RPC_POLICY_ESSENTIAL));
+    finish(fixture);
+}
+
+static void an_answer_to_a_caller_that_has_left_counts_as_a_timeout(void **state)
+{
+    (void)state;
+    for (uint32_t has_left = 0; has_left < 2; has_left++) {
+        struct web_fixture *fixture = open_with(HOLD, 0);
+        assert_true(set_policy(fixture, RPC_POLICY_SHEDDABLE));
+        const struct shedder *shedder = fixture->held->shedder;
+        kernel.packet_ms += 1000;
+        kernel.has_ended = has_left;
+        fixture->registry->now_ms += 1200;
+        rpc_call_reply(fixture->held, BYTES_LITERAL(""));
+        fixture->held = NULL;
+        assert_int_equal(shedder->streak.timeouts, has_left);
+        finish(fixture);
+    }
+}
+
 static void an_acknowledgement_is_not_a_close(void **state)
 {
     (void)state;
@@ -132,6 +166,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_close_after_a_wait_drops_only_a_droppable_call),
         cmocka_unit_test(a_close_that_is_still_unread_counts),
+        cmocka_unit_test(a_request_behind_a_refused_one_is_still_read),
+        cmocka_unit_test(an_answer_to_a_caller_that_has_left_counts_as_a_timeout),
         cmocka_unit_test(an_acknowledgement_is_not_a_close),
         cmocka_unit_test(a_tls_alert_does_not_restart_the_wait),
         cmocka_unit_test(a_departure_before_the_policy_is_remembered),

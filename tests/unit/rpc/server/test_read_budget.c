@@ -10,7 +10,7 @@
 struct busy_loop {
     struct read_budget budget;
     uint64_t now_ms;
-    uint64_t last_rounds[CONNECTIONS];
+    struct read_turn turns[CONNECTIONS];
     size_t reads[CONNECTIONS];
 };
 
@@ -20,12 +20,18 @@ static size_t iterate(struct busy_loop *loop, uint64_t read_ms, uint64_t other_w
     uint64_t iteration_ms = ++loop->now_ms;
     size_t count = 0;
     for (size_t i = 0; i < CONNECTIONS; i++) {
-        if (read_budget_allows(&loop->budget, &loop->last_rounds[i], iteration_ms, loop->now_ms)) {
+        if (read_budget_allows(&loop->budget, &loop->turns[i], iteration_ms, loop->now_ms)) {
             loop->now_ms += read_ms;
             loop->reads[i]++;
             count++;
         }
         loop->now_ms += i == 0 ? other_work_ms : 0;
+    }
+    struct read_turn *turn;
+    while ((turn = read_budget_next(&loop->budget, false, iteration_ms, loop->now_ms)) != NULL) {
+        loop->now_ms += read_ms;
+        loop->reads[turn - loop->turns]++;
+        count++;
     }
     return count;
 }
@@ -41,17 +47,19 @@ static void within_the_budget_every_connection_reads_repeatedly(void **state)
 {
     (void)state;
     struct busy_loop loop = {0};
+    read_budget_init(&loop.budget);
     for (size_t i = 0; i < 3; i++) {
         assert_int_equal(iterate(&loop, 1, 0), CONNECTIONS);
     }
-    assert_true(read_budget_allows(&loop.budget, &loop.last_rounds[0], loop.budget.iteration_ms,
-                                   loop.now_ms));
+    assert_true(
+        read_budget_allows(&loop.budget, &loop.turns[0], loop.budget.iteration_ms, loop.now_ms));
 }
 
 static void slow_reads_take_turns(void **state)
 {
     (void)state;
     struct busy_loop loop = {0};
+    read_budget_init(&loop.budget);
     for (size_t i = 0; i < CONNECTIONS; i++) {
         assert_int_equal(iterate(&loop, LOOP_READ_BUDGET_MS / 2, 0), 2);
     }
@@ -62,23 +70,46 @@ static void other_work_delays_a_read_by_one_iteration(void **state)
 {
     (void)state;
     struct busy_loop loop = {0};
-    for (size_t round = 1; round <= 3; round++) {
-        assert_int_equal(iterate(&loop, 0, LOOP_READ_BUDGET_MS), 1);
-        assert_int_equal(iterate(&loop, 0, LOOP_READ_BUDGET_MS), CONNECTIONS - 1);
-        assert_each_has_read(&loop, round);
-    }
+    read_budget_init(&loop.budget);
+    assert_int_equal(iterate(&loop, 0, LOOP_READ_BUDGET_MS), 1);
+    assert_int_equal(iterate(&loop, 0, LOOP_READ_BUDGET_MS), CONNECTIONS);
+    assert_int_equal(loop.reads[0], 2);
+    assert_int_equal(loop.reads[CONNECTIONS - 1], 1);
 }
 
-static void a_round_ends_if_the_deferred_connection_is_gone(void **state)
+static void a_closed_connection_leaves_the_queue(void **state)
 {
     (void)state;
-    struct read_budget budget = {0};
-    uint64_t first = 0;
-    uint64_t gone = 0;
+    struct read_budget budget;
+    struct read_turn first = {0};
+    struct read_turn gone = {0};
+    read_budget_init(&budget);
     assert_true(read_budget_allows(&budget, &first, 100, 100));
     assert_false(read_budget_allows(&budget, &gone, 100, 100 + LOOP_READ_BUDGET_MS));
-    assert_false(read_budget_allows(&budget, &first, 200, 200));
-    assert_true(read_budget_allows(&budget, &first, 201, 201));
+    read_budget_remove(&gone);
+    assert_null(read_budget_next(&budget, false, 200, 200));
+    assert_true(read_budget_allows(&budget, &first, 200, 200));
+}
+
+static void http2_takes_turns_with_the_others_in_either_order(void **state)
+{
+    (void)state;
+    static const size_t orders[2][5] = {{3, 0, 4, 1, 2}, {3, 2, 4, 1, 0}};
+    for (size_t newest_first = 0; newest_first < 2; newest_first++) {
+        struct read_budget budget;
+        struct read_turn turns[5] = {[3].is_http2 = true, [4].is_http2 = true};
+        read_budget_init(&budget);
+        assert_true(read_budget_allows(&budget, &turns[0], 100, 100));
+        for (size_t i = 0; i < 5; i++) {
+            assert_false(read_budget_allows(&budget, &turns[i], 100 + 10 * i, 200));
+        }
+        assert_int_equal(read_budget_delay_ms(&budget, 300), 200);
+        for (size_t i = 0; i < 5; i++) {
+            assert_ptr_equal(read_budget_next(&budget, newest_first, 300, 300),
+                             &turns[orders[newest_first][i]]);
+        }
+        assert_int_equal(read_budget_delay_ms(&budget, 300), 0);
+    }
 }
 
 int main(void)
@@ -87,7 +118,8 @@ int main(void)
         cmocka_unit_test(within_the_budget_every_connection_reads_repeatedly),
         cmocka_unit_test(slow_reads_take_turns),
         cmocka_unit_test(other_work_delays_a_read_by_one_iteration),
-        cmocka_unit_test(a_round_ends_if_the_deferred_connection_is_gone),
+        cmocka_unit_test(a_closed_connection_leaves_the_queue),
+        cmocka_unit_test(http2_takes_turns_with_the_others_in_either_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
