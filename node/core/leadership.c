@@ -178,7 +178,7 @@ static bool has_open_port(const struct core *core, uint64_t id)
 static void step_down(struct core *core, enum step_down_reason reason)
 {
     /* The voter that has applied the most is the least likely to stall next. One that sends no
-     * reports comes last, because it may be halted. */
+     * reports comes last among equals, because it may be halted. */
     uint64_t to = leadership_best_successor(core, reason == STEP_DOWN_PORT ? has_open_port : NULL,
                                             reported_applied_index);
     if (to == 0 || contacts_disk(&core->contacts, to) == PEER_DISK_LOW) {
