@@ -97,12 +97,16 @@ static bool enter_shedder(struct rpc_call *call)
     }
     if (call->left_ms != 0) {
         shedder_count_missed(shedder, waited_ms(call), registry->now_ms);
-    } else if (shedder_admit(shedder, MAX(waited_ms(call), registry->read_delay_ms),
-                             registry->now_ms)) {
-        call->shedder = shedder;
+        if (registry->now_ms < shedder->sheds_until_ms) {
+            registry->newest_first_until_ms = registry->now_ms + RPC_DEPARTURE_MS;
+        }
+        return true;
     }
-    registry->sheds_until_ms = MAX(registry->sheds_until_ms, shedder->sheds_until_ms);
-    return call->left_ms != 0 || call->shedder != NULL;
+    if (!shedder_admit(shedder, MAX(waited_ms(call), registry->read_delay_ms), registry->now_ms)) {
+        return false;
+    }
+    call->shedder = shedder;
+    return true;
 }
 
 static enum shedder_outcome outcome_of(const struct rpc_call *call, enum rpc_status status)

@@ -85,7 +85,7 @@ struct call_registry {
     void *pool_context;
     bool stopping; /* shutting down: no new streams are accepted */
     struct shedder shedders[SHEDDERS];
-    uint64_t sheds_until_ms; /* the latest of all shedders */
+    uint64_t newest_first_until_ms; /* see shedder.h */
     uint64_t read_delay_ms; /* while a queued connection reads: read_budget_delay_ms; otherwise 0 */
 };
 

@@ -54,11 +54,13 @@ struct read_turn *read_budget_next(struct read_budget *budget, bool newest_first
     if (!read_budget_has_queued(budget) || !has_time(budget, iteration_ms, now_ms)) {
         return NULL;
     }
-    struct read_turn *http2 = TAILQ_FIRST(&budget->http2);
-    struct read_turn *other =
-        newest_first ? TAILQ_LAST(&budget->others, read_queue) : TAILQ_FIRST(&budget->others);
-    budget->was_http2 = other == NULL || (http2 != NULL && !budget->was_http2);
-    struct read_turn *next = budget->was_http2 ? http2 : other;
+    budget->was_http2 =
+        TAILQ_EMPTY(&budget->others) || (!TAILQ_EMPTY(&budget->http2) && !budget->was_http2);
+    struct read_turn *next = TAILQ_FIRST(budget->was_http2 ? &budget->http2 : &budget->others);
+    if (!budget->was_http2 && ++budget->other_reads % READ_BUDGET_OLDEST_TURN != 0 &&
+        newest_first) {
+        next = TAILQ_LAST(&budget->others, read_queue);
+    }
     read_budget_remove(next);
     return next;
 }

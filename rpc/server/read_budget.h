@@ -17,6 +17,8 @@
 #include <stdint.h>
 #include <sys/queue.h>
 
+#define READ_BUDGET_OLDEST_TURN 8
+
 /* Embedded in a connection. A zeroed struct is not queued. */
 struct read_turn {
     TAILQ_ENTRY(read_turn) link;
@@ -30,6 +32,7 @@ TAILQ_HEAD(read_queue, read_turn);
 struct read_budget {
     struct read_queue http2;
     struct read_queue others;
+    unsigned other_reads;
     bool was_http2;        /* the last connection that left a queue */
     uint64_t iteration_ms; /* identifies the current iteration */
     uint64_t end_ms;       /* when its time runs out; 0 until its first read */
@@ -41,7 +44,8 @@ void read_budget_init(struct read_budget *budget);
 bool read_budget_allows(struct read_budget *budget, struct read_turn *turn, uint64_t iteration_ms,
                         uint64_t now_ms);
 /* Removes the next connection from the queues, so that it reads now. Returns NULL if they are empty
- * or no time is left. `newest_first` does not apply to HTTP/2. */
+ * or no time is left. `newest_first` does not apply to HTTP/2, and leaves the oldest connection one
+ * turn in READ_BUDGET_OLDEST_TURN. */
 struct read_turn *read_budget_next(struct read_budget *budget, bool newest_first,
                                    uint64_t iteration_ms, uint64_t now_ms);
 /* Removes a connection from its queue, if it is in one. */

@@ -432,9 +432,9 @@ static void read_socket(struct server_connection *connection)
 static bool read_next(struct server_shared *shared)
 {
     uint64_t now_ms = uv_now(shared->loop);
-    bool is_shedding = now_ms < shared->registry->sheds_until_ms; /* see shedder.h */
+    bool newest_first = now_ms < shared->registry->newest_first_until_ms;
     struct read_turn *turn =
-        read_budget_next(&shared->read_budget, is_shedding, now_ms, uv_hrtime() / 1000000);
+        read_budget_next(&shared->read_budget, newest_first, now_ms, uv_hrtime() / 1000000);
     if (turn == NULL) {
         return false;
     }

@@ -15,8 +15,9 @@
  * of that time has passed before the server reads it, or reads an earlier one. Shedding ends once
  * no call has been refused, or has waited for half of the target, for SHED_MEMORY_MS.
  *
- * Meanwhile the server reads its newest input first. A call whose caller has left costs almost as
- * much as an order, so a server that read in order could find only such calls from then on.
+ * While a shedding server finds calls whose callers have left, it reads its newest input first.
+ * Such a call costs almost as much as an order, so reading in order could find only such calls for
+ * good.
  *
  * It does no I/O, and nothing can fail. `now_ms` must never decrease.
  */
@@ -65,7 +66,8 @@ struct shedder {
 struct shedder *shedder_find(struct shedder *table, uint64_t key, uint64_t now_ms);
 
 /* Returns false if a new call must be refused. Otherwise it is in flight until shedder_finish.
- * `waited_ms` is always the time since the request reached this machine. */
+ * `waited_ms` is the time since the request, or an older one that is still unread, reached this
+ * machine. In the other functions, it is the request's own time. */
 bool shedder_admit(struct shedder *shedder, uint64_t waited_ms, uint64_t now_ms);
 void shedder_finish(struct shedder *shedder, enum shedder_outcome outcome, uint64_t waited_ms,
                     uint64_t now_ms);

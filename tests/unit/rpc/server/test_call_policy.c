@@ -119,6 +119,43 @@ static void an_answer_to_a_caller_that_has_left_counts_as_a_timeout(void **state
     }
 }
 
+/* Sends a reservation of the fixture's caller, which arrived `unread_ms` ago. Returns its status.
+ */
+static enum rpc_status reserve(struct web_fixture *fixture, uint64_t unread_ms, bool has_left)
+{
+    uint64_t now_ms = fixture->registry->now_ms;
+    kernel = (struct socket_times){
+        .data_ms = now_ms - unread_ms, .packet_ms = now_ms, .has_ended = has_left};
+    web_talk(fixture, HOLD);
+    struct rpc_denial refusal = {.status = RPC_OK};
+    (void)rpc_call_set_policy(fixture->held, RPC_POLICY_SHEDDABLE, &refusal);
+    rpc_call_reply(fixture->held, BYTES_LITERAL(""));
+    fixture->held = NULL;
+    web_talk(fixture, "");
+    return refusal.status;
+}
+
+static void departed_callers_put_the_newest_input_first_while_shedding(void **state)
+{
+    (void)state;
+    struct web_fixture *fixture = web_open(NULL);
+    struct call_registry *registry = fixture->registry;
+    fixture->session->read_times = read_times;
+    for (uint64_t waited_ms = 0; waited_ms <= SHED_PAUSE_PROOF_MS; waited_ms += 100) {
+        assert_int_equal(registry->newest_first_until_ms, 0);
+        registry->now_ms += 100;
+        assert_int_equal(reserve(fixture, 1000, true), RPC_CANCELLED);
+    }
+    assert_true(registry->newest_first_until_ms > registry->now_ms);
+    registry->read_delay_ms = 1000;
+    registry->now_ms += RPC_DEPARTURE_MS;
+    assert_int_equal(reserve(fixture, 0, false), RPC_RESOURCE_EXHAUSTED);
+    assert_true(registry->newest_first_until_ms <= registry->now_ms);
+    registry->read_delay_ms = 0;
+    assert_int_equal(reserve(fixture, 0, false), RPC_OK);
+    finish(fixture);
+}
+
 static void an_acknowledgement_is_not_a_close(void **state)
 {
     (void)state;
@@ -168,6 +205,7 @@ int main(void)
         cmocka_unit_test(a_close_that_is_still_unread_counts),
         cmocka_unit_test(a_request_behind_a_refused_one_is_still_read),
         cmocka_unit_test(an_answer_to_a_caller_that_has_left_counts_as_a_timeout),
+        cmocka_unit_test(departed_callers_put_the_newest_input_first_while_shedding),
         cmocka_unit_test(an_acknowledgement_is_not_a_close),
         cmocka_unit_test(a_tls_alert_does_not_restart_the_wait),
         cmocka_unit_test(a_departure_before_the_policy_is_remembered),

@@ -112,6 +112,22 @@ static void http2_takes_turns_with_the_others_in_either_order(void **state)
     }
 }
 
+static void a_stream_of_newer_connections_does_not_starve_the_oldest(void **state)
+{
+    (void)state;
+    struct read_budget budget;
+    struct read_turn oldest = {0};
+    struct read_turn newer = {0};
+    read_budget_init(&budget);
+    assert_true(read_budget_allows(&budget, &oldest, 100, 100));
+    assert_false(read_budget_allows(&budget, &oldest, 100, 200));
+    for (size_t turn = 1; turn <= READ_BUDGET_OLDEST_TURN; turn++) {
+        assert_false(read_budget_allows(&budget, &newer, 200, 200));
+        assert_ptr_equal(read_budget_next(&budget, true, 200, 200),
+                         turn < READ_BUDGET_OLDEST_TURN ? &newer : &oldest);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -119,6 +135,7 @@ int main(void)
         cmocka_unit_test(slow_reads_take_turns),
         cmocka_unit_test(other_work_delays_a_read_by_one_iteration),
         cmocka_unit_test(a_closed_connection_leaves_the_queue),
+        cmocka_unit_test(a_stream_of_newer_connections_does_not_starve_the_oldest),
         cmocka_unit_test(http2_takes_turns_with_the_others_in_either_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
