@@ -194,6 +194,7 @@ class ClockSteps(harness.TestCase):
             "transfer receive open-{0} {0}=3@2",
             "transfer cancel cancelled-{0}",
             "transfer cancel lost-{0} --lost",
+            "transfer receive received-{0} {0}=8 --occurred-at " + first,
             "transfer receive received-{0}",
             "transfer receive new-{0} {0}=100 --occurred-at " + first,
         )
@@ -201,7 +202,7 @@ class ClockSteps(harness.TestCase):
 
         def check_all() -> None:
             check(7 + 20 + 40 + 80 + 200, "--at", first)
-            check(7 + 20 + 40 + 80 + 100, "--at", first, "--by", "occurred")
+            check(7 + 20 + 40 + 72 + 100, "--at", first, "--by", "occurred")
             check(4 + 100, "--at", second)
 
         check_all()

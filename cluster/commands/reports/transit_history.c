@@ -91,7 +91,8 @@ static bool is_of_transfer(const hf_v1_history_row *row)
 static void add_row(const struct transit_history *history, struct transit_leg *leg,
                     const hf_v1_history_row *row)
 {
-    int64_t time_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
+    bool is_backdated = history->by_occurred && row->occurred_at_ms != 0;
+    int64_t time_ms = is_backdated ? row->occurred_at_ms : row->time_ms;
     if (!is_of_transfer(row) || strcmp(row->order_id, leg->transfer_id) != 0 ||
         row->time_ms < leg->since_ms || (leg->until_ms != 0 && row->time_ms >= leg->until_ms)) {
         return;
