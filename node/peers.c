@@ -21,7 +21,6 @@
 #include "core/membership/members.h"
 #include "fatal.h"
 #include "join/rejection.h"
-#include "recovery/new_cluster.h"
 #include "requests/cluster_guard.h"
 
 /* How long a node waits for an incoming peer connection before it logs an error. Peers retry once a
@@ -167,31 +166,22 @@ static struct fence_sighting sighting_of(const struct peers *peers,
     return sighting;
 }
 
-/* Returns the state's timeline, which lists the ancestors. Returns NULL if it still describes
- * another cluster, or if it comes from a trial restore, which replaces no cluster. */
-static const struct ledger_timeline *service_timeline(const struct peers *peers)
+/* The state's timeline lists the ancestors. It is ignored if it still describes another cluster, or
+ * if it comes from a trial restore, which replaces no cluster. */
+static struct ancestry on_recall_ancestry(void *context)
 {
-    const struct ledger_timeline *timeline = &peers->core->applier.timeline;
-    return timeline->id == peers->core->cluster_id && timeline->purpose == TIMELINE_SERVICE
-               ? timeline
-               : NULL;
-}
-
-static bool on_is_superseded(void *context, uint64_t cluster_id)
-{
-    const struct ledger_timeline *timeline = service_timeline(context);
-    return timeline != NULL && new_cluster_supersedes(timeline, cluster_id);
-}
-
-static bool on_is_ancestor(void *context, uint64_t cluster_id)
-{
-    const struct ledger_timeline *timeline = service_timeline(context);
-    for (uint32_t i = 0; timeline != NULL && i < timeline->ancestor_count; i++) {
-        if (timeline->ancestors[i].id == cluster_id) {
-            return true;
+    _Static_assert(TIMELINE_ANCESTORS <= ANCESTRY_CLUSTERS, "a hello has all ancestors");
+    const struct core *core = ((const struct peers *)context)->core;
+    const struct ledger_timeline *timeline = &core->applier.timeline;
+    struct ancestry ancestry = {0};
+    if (timeline->id == core->cluster_id && timeline->purpose == TIMELINE_SERVICE &&
+        timeline->ancestor_count > 0) {
+        ancestry.recovered_ms = timeline->ancestors[0].left_ms;
+        for (; ancestry.count < timeline->ancestor_count; ancestry.count++) {
+            ancestry.cluster_ids[ancestry.count] = timeline->ancestors[ancestry.count].id;
         }
     }
-    return false;
+    return ancestry;
 }
 
 static void on_met_predecessor(void *context, const struct transport_relative *node)
@@ -208,15 +198,17 @@ static void propagate_fence(struct peers *peers)
 }
 
 /* A successor at the address of a member that never joined has not taken that member's place. It is
- * a copy that ran there before `cluster add`, so it must not fence this cluster. */
+ * a copy that ran there before `cluster add`, so it must not fence this cluster. Neither must a
+ * recovery that is dated in the future, because a wrong clock cannot show that it is the later. */
 static void on_met_successor(void *context, uint64_t member_id,
                              const struct transport_relative *node)
 {
     struct peers *peers = context;
     const struct fence_sighting sighting = sighting_of(peers, node);
-    fence_saw_successor(&peers->fence, &sighting,
-                        node->replaces_predecessor && core_has_joined(peers->core, member_id),
-                        peers->core->env.wall_ms(peers->core->env.context));
+    int64_t wall_ms = peers->core->env.wall_ms(peers->core->env.context);
+    bool is_replacement = node->replaces_predecessor && node->claimed_ms <= wall_ms &&
+                          core_has_joined(peers->core, member_id);
+    fence_saw_successor(&peers->fence, &sighting, is_replacement, wall_ms);
     propagate_fence(peers);
 }
 
@@ -271,8 +263,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .recall_mark = on_recall_mark,
         .reminded = on_reminded,
         .log_reported = on_log_reported,
-        .is_ancestor = on_is_ancestor,
-        .is_superseded = on_is_superseded,
+        .recall_ancestry = on_recall_ancestry,
         .met_predecessor = on_met_predecessor,
         .met_successor = on_met_successor,
     };

@@ -10,9 +10,11 @@
  * If the recovery is a replacement (fence_default.h), the old node also fences itself. A fenced
  * node ignores its peers, proposes nothing, and refuses commands, linearizable reads, Watch and
  * membership changes. The fence lasts across restarts until an operator lifts it. Once the fence is
- * lifted, the same successor cannot fence the node again. If cluster A was recovered as B, and B as
- * C, then C fences only B, its direct predecessor. Cluster A merely reports the split brain.
- * If C was restored from A's timeline in an archive that also has B's, it fences both.
+ * lifted, the same successor cannot fence the node again.
+ *
+ * A replacement fences every earlier cluster of its ledger: its ancestors, and the clusters that
+ * share an ancestor with it and have an earlier time of recovery. Without both times, the two
+ * clusters only report the split brain.
  *
  * The fence is stored in small files in the data directory, called notes. A failure to write one
  * terminates the process.

@@ -35,7 +35,7 @@ static bool is_decided(const struct node_options *options)
            options->is_read_only;
 }
 
-/* ---- from a data directory ---- */
+/* ---- the old members ---- */
 
 /* Returns 0 if the address accepts a connection, and otherwise errno. */
 static int try_connect(const struct addrinfo *to)
@@ -103,33 +103,7 @@ static bool check_down(const struct listed_member *member, struct error *error)
     return is_down || refuse_unchecked(member, "connect to", strerror(cause), error);
 }
 
-bool fence_default_is_missing(const struct node_options *options, const struct member_list *members)
-{
-    const struct listed_member *self = member_list_find(members, options->id);
-    return !is_decided(options) && (self == NULL || !self->is_voter);
-}
-
-bool fence_default_for_directory(const struct node_options *options,
-                                 const struct member_list *members, bool *fences,
-                                 struct error *error)
-{
-    *fences = !is_decided(options) || options->fence_predecessor;
-    if (fence_default_is_missing(options, members)) {
-        return error_set(error,
-                         "no cluster was created: node %" PRIu64 " is not listed as a voter in its "
-                         "directory, so this may be a drill; " EXPLICIT_CHOICE,
-                         options->id);
-    }
-    for (size_t i = 0; !is_decided(options) && i < members->count; i++) {
-        const struct listed_member *member = &members->items[i];
-        if (member->id != options->id && !check_down(member, error)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* ---- from a backup or an archive ---- */
+/* ---- the new peer address ---- */
 
 /* Accepts one connection. Returns true if it may be a node's, and then sets `host`. Health checks
  * send either nothing or HTTP. */
@@ -164,7 +138,7 @@ static uint64_t now_ms(void)
 }
 
 static bool check_no_node_dials(const struct listening *listening, const char *address,
-                                struct error *error)
+                                const char *outcome, struct error *error)
 {
     struct pollfd sockets[LIMIT_LISTEN_ADDRESSES];
     char host[NI_MAXHOST];
@@ -183,9 +157,9 @@ static bool check_no_node_dials(const struct listening *listening, const char *a
         for (size_t i = 0; ready > 0 && i < listening->count; i++) {
             if (sockets[i].revents != 0 && accept_node(sockets[i].fd, host)) {
                 return error_set(error,
-                                 "nothing was restored: a node at %s is still running, and has %s "
-                                 "in its member list. " REPLACE_ADVICE,
-                                 address_plain(host), address);
+                                 "%s: a node at %s is still running, and has %s in its member "
+                                 "list. " REPLACE_ADVICE,
+                                 outcome, address_plain(host), address);
             }
         }
     }
@@ -204,23 +178,57 @@ static bool check_resolves_as_for_peers(const char *text, struct error *error)
             error_set(error, "%s resolves only to a loopback address here", address.host));
 }
 
-bool fence_default_for_restore(const struct node_options *options, bool *fences,
-                               struct error *error)
+/* Checks that no running cluster, whatever its ancestry, has a member at this address. An error
+ * begins with `outcome`. */
+static bool check_unlisted(const char *address, const char *outcome, struct error *error)
 {
     struct listening listening;
     struct error cause;
-    *fences = !is_decided(options) || options->fence_predecessor;
-    if (is_decided(options)) {
-        return true;
+    if (!check_resolves_as_for_peers(address, &cause) ||
+        !listening_open(&listening, address, &cause)) {
+        return error_set(
+            error,
+            "%s, because the old cluster may still be running: %s. Run this where other nodes "
+            "reach this address, or " EXPLICIT_CHOICE,
+            outcome, cause.text);
     }
-    if (!check_resolves_as_for_peers(options->advertise_peer, &cause) ||
-        !listening_open(&listening, options->advertise_peer, &cause)) {
-        return error_set(error,
-                         "nothing was restored, because the old cluster may still be running: %s. "
-                         "Restore where other nodes reach this address, or " EXPLICIT_CHOICE,
-                         cause.text);
-    }
-    bool is_down = check_no_node_dials(&listening, options->advertise_peer, error);
+    bool is_unlisted = check_no_node_dials(&listening, address, outcome, error);
     listening_close(&listening);
-    return is_down;
+    return is_unlisted;
+}
+
+/* ---- the decision ---- */
+
+bool fence_default_is_missing(const struct node_options *options, const struct member_list *members)
+{
+    const struct listed_member *self = member_list_find(members, options->id);
+    return !is_decided(options) && (self == NULL || !self->is_voter);
+}
+
+bool fence_default_for_directory(const struct node_options *options,
+                                 const struct member_list *members, const char *address,
+                                 bool *fences, struct error *error)
+{
+    *fences = !is_decided(options) || options->fence_predecessor;
+    if (fence_default_is_missing(options, members)) {
+        return error_set(error,
+                         "no cluster was created: node %" PRIu64 " is not listed as a voter in its "
+                         "directory, so this may be a drill; " EXPLICIT_CHOICE,
+                         options->id);
+    }
+    for (size_t i = 0; !is_decided(options) && i < members->count; i++) {
+        const struct listed_member *member = &members->items[i];
+        if (member->id != options->id && !check_down(member, error)) {
+            return false;
+        }
+    }
+    return is_decided(options) || check_unlisted(address, "no cluster was created", error);
+}
+
+bool fence_default_for_restore(const struct node_options *options, bool *fences,
+                               struct error *error)
+{
+    *fences = !is_decided(options) || options->fence_predecessor;
+    return is_decided(options) ||
+           check_unlisted(options->advertise_peer, "nothing was restored", error);
 }

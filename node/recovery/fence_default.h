@@ -18,10 +18,11 @@ bool fence_default_is_missing(const struct node_options *options,
                               const struct member_list *members);
 
 /* For --force-new-cluster. Fails if another of the old `members` accepts connections, or cannot be
- * checked from this machine. */
+ * checked from this machine. The directory may predate the cluster that is in service, so this also
+ * checks the new node's peer `address`, as for a restore. */
 bool fence_default_for_directory(const struct node_options *options,
-                                 const struct member_list *members, bool *fences,
-                                 struct error *error);
+                                 const struct member_list *members, const char *address,
+                                 bool *fences, struct error *error);
 
 /* For --restore. A backup does not list the old members, but each running member dials the others.
  * This function therefore listens at the new node's peer address, and fails if a node connects. */

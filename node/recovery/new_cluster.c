@@ -98,40 +98,12 @@ void new_cluster_supersede(struct ledger_timeline *timeline, uint64_t cluster_id
     ancestors[1] = (struct ledger_ancestor){cluster_id, known_index, ancestors[0].left_ms};
 }
 
-/* Returns how many ancestors, from the first on, the timeline's own recovery superseded. */
-static uint32_t count_superseded(const struct ledger_timeline *timeline)
+void new_cluster_print_fencing(bool fences)
 {
-    const struct ledger_ancestor *ancestors = timeline->ancestors;
-    uint32_t count = timeline->ancestor_count > 0 ? 1 : 0;
-    while (count < timeline->ancestor_count && ancestors[0].left_ms != 0 &&
-           ancestors[count].left_ms == ancestors[0].left_ms) {
-        count++;
-    }
-    return count;
-}
-
-bool new_cluster_supersedes(const struct ledger_timeline *timeline, uint64_t cluster_id)
-{
-    for (uint32_t i = 0, count = count_superseded(timeline); i < count; i++) {
-        if (timeline->ancestors[i].id == cluster_id) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void new_cluster_print_fencing(const struct ledger_timeline *timeline, bool fences)
-{
-    if (!fences) {
-        printf("The old cluster will not be fenced.\n");
-        return;
-    }
-    printf("An old node is fenced when it finds the new cluster at a member's address,\n"
-           "if it belongs to cluster");
-    for (uint32_t i = 0, count = count_superseded(timeline); i < count; i++) {
-        printf("%s %016" PRIx64, i > 0 ? " or" : "", timeline->ancestors[i].id);
-    }
-    printf(".\nIf another recovery has created any other cluster, stop its nodes yourself.\n");
+    printf("%s\n",
+           fences ? "An old node is fenced when it finds the new cluster at a member's address.\n"
+                    "That includes the nodes of clusters that earlier recoveries created."
+                  : "The old cluster will not be fenced.");
 }
 
 const char *new_cluster_time_text(int64_t time_ms, char text[TIME_TEXT_BYTES])

@@ -42,11 +42,9 @@ bool new_cluster_start_timeline(const struct state_store *state, uint64_t highes
  * becomes an ancestor with the predecessor's left_ms. Call it after ledger_timeline_inherit. */
 void new_cluster_supersede(struct ledger_timeline *timeline, uint64_t cluster_id,
                            uint64_t known_index);
-/* Returns true if the recovery that began this timeline superseded the cluster. */
-bool new_cluster_supersedes(const struct ledger_timeline *timeline, uint64_t cluster_id);
 
-/* Prints which clusters the new one fences. */
-void new_cluster_print_fencing(const struct ledger_timeline *timeline, bool fences);
+/* Prints whether the new cluster fences the earlier ones. */
+void new_cluster_print_fencing(bool fences);
 
 #define TIME_TEXT_BYTES 40
 /* Formats a time as 2026-11-20T07:35:00.000Z. Returns `text`. */

@@ -288,15 +288,19 @@ static bool close_state(struct recovery *recovery, struct error *error)
     return closed;
 }
 
+static const char *new_address(const struct recovery *recovery)
+{
+    const char *moved_to = recovery->options->advertise_peer;
+    return moved_to != NULL ? moved_to : recovery->old.address;
+}
+
 static bool write_manifest(struct recovery *recovery, struct error *error)
 {
     struct snapshot snapshot = {.index = recovery->timeline.start_index,
                                 .term = recovery->last_term};
-    const char *moved_to = recovery->options->advertise_peer;
-    const char *address = moved_to != NULL ? moved_to : recovery->old.address;
     /* Sync the directory first, so that the state's directory entry is durable before the manifest
      * refers to it. */
-    return new_cluster_snapshot(recovery->old.config.id, address, &snapshot, error) &&
+    return new_cluster_snapshot(recovery->old.config.id, new_address(recovery), &snapshot, error) &&
            file_system_posix.sync_directory(file_system_posix.context,
                                             recovery->options->force_new_cluster, error) &&
            data_directory_store_hard_state(recovery->directory, recovery->term, 0, error) &&
@@ -309,8 +313,8 @@ static bool recover(struct recovery *recovery, struct error *error)
                                                 build_wall_ms()};
     recovery->timeline.predecessor_id = predecessor.id;
     return check_absent(recovery->options->force_new_cluster, error) &&
-           fence_default_for_directory(recovery->options, &recovery->members, &recovery->fences,
-                                       error) &&
+           fence_default_for_directory(recovery->options, &recovery->members, new_address(recovery),
+                                       &recovery->fences, error) &&
            new_cluster_random(&recovery->timeline.id, error) && open_new(recovery, error) &&
            apply_log(recovery, error) &&
            ledger_timeline_inherit(recovery->state.ops->records(recovery->state.state), predecessor,
@@ -362,7 +366,7 @@ static void print_result(const struct recovery *recovery)
         recovery->timeline.id, recovery->options->id, recovery->last_index,
         recovery->timeline.start_index, shell_word(options_config_file(recovery->options)).text,
         shell_word(recovery->options->force_new_cluster).text, recovery->options->data);
-    new_cluster_print_fencing(&recovery->timeline, recovery->fences);
+    new_cluster_print_fencing(recovery->fences);
 }
 
 enum recovery_outcome recovery_run(const struct node_options *options, struct error *error)

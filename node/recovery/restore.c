@@ -216,7 +216,8 @@ static bool build_state_with_fallback(struct restore *restore, struct backup_fin
 }
 
 /* If the restored timeline is not the archive's current one, the cluster that was last in service
- * is not the predecessor. The new cluster must fence it too, as well as any in between. */
+ * is not the predecessor. Listing it, and any in between, as ancestors fences them whatever the
+ * clocks say. */
 static void supersede_other_timelines(struct restore *restore)
 {
     const struct archive_catalog *catalog = &restore->source.catalog;
@@ -364,7 +365,7 @@ static void print_result(const struct restore *restore, const struct backup_find
            "add others: holdfast cluster add ID HOST:PORT   (each with an empty directory)\n",
            options->id, restore->timeline.id, options->data, elapsed, point,
            shell_word(options_config_file(options)).text, shell_word(options->data).text);
-    new_cluster_print_fencing(&restore->timeline, restore->fences);
+    new_cluster_print_fencing(restore->fences);
 }
 
 /* ---- the main sequence ---- */

@@ -146,23 +146,6 @@ static bool lacks_tls(const struct connection *connection)
     return connection->tls == NULL && connection->transport->tls.is_required;
 }
 
-static bool is_ancestor(const struct transport *transport, uint64_t cluster_id)
-{
-    const struct transport_events *events = &transport->events;
-    return cluster_id != 0 &&
-           (cluster_id == transport->self.predecessor_id ||
-            (events->is_ancestor != NULL && events->is_ancestor(events->context, cluster_id)));
-}
-
-/* Returns true if this cluster was recovered, directly or through several recoveries, from the
- * sender's cluster or from that cluster's predecessor. */
-static bool is_from_related_cluster(const struct transport *transport, const struct hello *theirs)
-{
-    return theirs->cluster_id != transport->self.cluster_id &&
-           (is_ancestor(transport, theirs->cluster_id) ||
-            is_ancestor(transport, theirs->predecessor_id));
-}
-
 /* Builds the answer to a hello. If the connection lacks the required TLS, the answer omits this
  * node's identity. An empty `refusal` accepts the connection. removed_index is 0 unless the node is
  * refused because it was removed. */
@@ -171,14 +154,12 @@ static struct frame *build_answer(const struct connection *connection, const str
 {
     struct hello ours = {.protocol_version = PEER_PROTOCOL_VERSION};
     if (!lacks_tls(connection)) {
-        ours = connection->transport->self;
+        ours = transport_own_hello(connection->transport);
         ours.to_node_id = theirs->node_id;
-        ours.succeeds_caller = is_from_related_cluster(connection->transport, theirs);
+        ours.succeeds_caller = hello_is_related(&ours, theirs);
     }
-    /* A node fences itself only if the answer names its cluster as the predecessor. */
-    const struct transport_events *events = &connection->transport->events;
-    if (ours.succeeds_caller && events->is_superseded != NULL &&
-        events->is_superseded(events->context, theirs->cluster_id)) {
+    /* A node of 0.8.1 fences itself only if the answer names its cluster as the predecessor. */
+    if (hello_is_successor(&ours, theirs)) {
         ours.predecessor_id = theirs->cluster_id;
     }
     if (refusal[0] == '\0') {
@@ -315,7 +296,7 @@ static bool was_removed(const struct transport *transport, const struct hello *t
            events->removed_at(events->context, theirs->node_id) != 0;
 }
 
-/* Refuses a node of a related cluster (see is_from_related_cluster), and tells the
+/* Refuses a node of a related cluster (see hello_is_related), and tells the
  * node which cluster runs at this address. The node's certificate is not checked against the node
  * hosts, because a recovered cluster does not know its ancestors' hosts. Any certificate that
  * passes the TLS handshake can therefore trigger the met_predecessor callback. That is acceptable,
@@ -354,7 +335,8 @@ static bool pending_on_frame(struct connection *connection, struct frame_content
     if (connection->refused) {
         return error_set(error, "the peer kept sending after it was refused");
     }
-    if (!lacks_tls(connection) && is_from_related_cluster(connection->transport, &content->hello)) {
+    const struct hello ours = transport_own_hello(connection->transport);
+    if (!lacks_tls(connection) && hello_is_related(&ours, &content->hello)) {
         refuse_relative(connection, &content->hello);
         return true;
     }

@@ -164,7 +164,7 @@ bool dial_send_hello(struct connection *connection, enum hello_purpose purpose)
     if (transport->tls.dial != NULL) {
         connection_tls_dial(connection, peer->dialled.host);
     }
-    struct hello hello = transport->self;
+    struct hello hello = transport_own_hello(transport);
     hello.to_node_id = peer->id;
     hello.connection = ++transport->connections_made;
     hello.purpose = purpose;
@@ -229,23 +229,26 @@ static void note_wiped(struct peer *peer, const struct frame_content *answer)
     }
 }
 
-/* Reports a member that has moved to a successor cluster. A successor is a cluster that was
- * recovered from this node's cluster, either directly (is_direct) or through several recoveries
- * (succeeds_caller). An advertised address may be a mistake, so a successor there replaces this
- * cluster only if the member has been reached there. */
+/* Reports a related cluster that answers at a member's address. It can replace this cluster if it
+ * descends from it, or if it shares an ancestor and was recovered later. An advertised address may
+ * be a mistake, so a cluster there replaces this one only if the member has been reached there. */
 static void note_successor(struct peer *peer, const struct hello *theirs)
 {
     const struct transport_events *events = &peer->transport->events;
-    bool is_direct = hello_is_successor(theirs, &peer->transport->self);
+    const struct hello ours = transport_own_hello(peer->transport);
+    bool is_descendant = hello_is_successor(theirs, &ours);
+    bool is_later =
+        is_descendant || (theirs->succeeds_caller && hello_is_recovered_later(&ours, theirs));
     bool is_members_address = strcmp(peer->dialled_text, peer->address_text) == 0 ||
                               strcmp(peer->dialled_text, peer->reached_text) == 0;
     if (events->met_successor != NULL && peer->is_member &&
-        (is_direct || theirs->succeeds_caller)) {
+        (is_later || (theirs->succeeds_caller && !theirs->is_fenced))) {
         const struct transport_relative node = {
             .cluster_id = theirs->cluster_id,
             .node_id = theirs->node_id,
             .address = peer->dialled_text,
-            .replaces_predecessor = is_direct && theirs->replaces_predecessor && is_members_address,
+            .replaces_predecessor = is_later && theirs->replaces_predecessor && is_members_address,
+            .claimed_ms = is_descendant ? 0 : theirs->ancestry.recovered_ms,
         };
         events->met_successor(events->context, peer->id, &node);
     }

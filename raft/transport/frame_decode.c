@@ -94,6 +94,7 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .protocol_version = proto->protocol_version,
         .cluster_id = proto->cluster_id,
         .predecessor_id = proto->predecessor_id,
+        .ancestry.recovered_ms = proto->recovered_ms,
         .node_id = proto->node_id,
         .to_node_id = proto->to_node_id,
         .incarnation = proto->incarnation,
@@ -103,11 +104,12 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .is_outdated = !proto->checks_hosts || !proto->reports_fitness,
         .replaces_predecessor = proto->replaces_predecessor,
         .is_fenced = proto->is_fenced,
-        /* True if the sender's cluster was recovered from the dialing node's cluster, and so is its
-         * successor. */
         .succeeds_caller = proto->succeeds_caller,
         .seen_mark = decode_mark(proto->seen_mark),
     };
+    for (size_t i = 0; i < proto->n_ancestor_ids && i < ANCESTRY_CLUSTERS; i++) {
+        hello->ancestry.cluster_ids[hello->ancestry.count++] = proto->ancestor_ids[i];
+    }
     hello->page_key.is_set = proto->page_key.len == sizeof hello->page_key.bytes;
     if (hello->page_key.is_set) {
         memcpy(hello->page_key.bytes, proto->page_key.data, proto->page_key.len);

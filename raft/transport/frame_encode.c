@@ -73,6 +73,9 @@ static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark 
     proto.protocol_version = hello->protocol_version;
     proto.cluster_id = hello->cluster_id;
     proto.predecessor_id = hello->predecessor_id;
+    proto.n_ancestor_ids = hello->ancestry.count;
+    proto.ancestor_ids = (uint64_t *)(uintptr_t)hello->ancestry.cluster_ids;
+    proto.recovered_ms = hello->ancestry.recovered_ms;
     proto.node_id = hello->node_id;
     proto.to_node_id = hello->to_node_id;
     proto.incarnation = hello->incarnation;

@@ -72,10 +72,36 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
     return true;
 }
 
-bool hello_is_successor(const struct hello *successor, const struct hello *predecessor)
+static bool has_ancestor(const struct hello *hello, uint64_t cluster_id)
 {
-    return successor->predecessor_id != 0 && successor->predecessor_id == predecessor->cluster_id &&
-           successor->cluster_id != predecessor->cluster_id;
+    bool is_found = cluster_id == hello->predecessor_id;
+    for (size_t i = 0; i < hello->ancestry.count; i++) {
+        is_found |= cluster_id == hello->ancestry.cluster_ids[i];
+    }
+    return is_found && cluster_id != 0;
+}
+
+bool hello_is_successor(const struct hello *successor, const struct hello *ancestor)
+{
+    return successor->cluster_id != ancestor->cluster_id &&
+           has_ancestor(successor, ancestor->cluster_id);
+}
+
+bool hello_is_related(const struct hello *ours, const struct hello *theirs)
+{
+    bool is_related =
+        has_ancestor(ours, theirs->cluster_id) || has_ancestor(ours, theirs->predecessor_id);
+    for (size_t i = 0; i < theirs->ancestry.count; i++) {
+        is_related |= has_ancestor(ours, theirs->ancestry.cluster_ids[i]);
+    }
+    return is_related && theirs->cluster_id != ours->cluster_id;
+}
+
+bool hello_is_recovered_later(const struct hello *ours, const struct hello *theirs)
+{
+    return ours->ancestry.recovered_ms > 0 &&
+           theirs->ancestry.recovered_ms > ours->ancestry.recovered_ms &&
+           !has_ancestor(ours, theirs->cluster_id);
 }
 
 bool hello_is_older(const struct hello *hello, uint64_t session, uint64_t connection)

@@ -11,6 +11,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "raft/ancestry.h"
 #include "raft/page_key.h"
 #include "raft/peer_mark.h"
 
@@ -35,13 +36,13 @@ struct hello {
     uint32_t purpose;
     /* The cluster from which the sender's cluster was recovered; 0 if none or unknown. */
     uint64_t predecessor_id;
+    struct ancestry ancestry;
     /* The sender's release lacks peer features that this one requires (peer.proto). */
     bool is_outdated;
-    bool replaces_predecessor; /* the predecessor's nodes must stop serving */
+    bool replaces_predecessor; /* the nodes of earlier clusters must stop serving */
     /* The sender has stopped serving, because a recovered cluster has replaced its own. */
     bool is_fenced;
-    /* Set only in an answer. The answering node's cluster was recovered from the dialing node's
-     * cluster or from its predecessor, directly or through several recoveries. */
+    /* Set only in an answer, to the result of hello_is_related. */
     bool succeeds_caller;
     /* The receiver's own mark, as the sender last saw it. If the receiver's data directory is
      * behind this mark, the directory has been replaced by an older copy. */
@@ -62,9 +63,17 @@ struct member_hosts {
  * worded so that it makes sense in the logs of both nodes. */
 bool hello_check(const struct hello *ours, const struct hello *theirs, struct error *why);
 
-/* Returns true if the cluster of `successor` was created from that of `predecessor`, by a restore
- * or a forced recovery. */
-bool hello_is_successor(const struct hello *successor, const struct hello *predecessor);
+/* Returns true if the cluster of `successor` descends from that of `ancestor`, through one or more
+ * restores or forced recoveries. */
+bool hello_is_successor(const struct hello *successor, const struct hello *ancestor);
+
+/* Returns true if `theirs` comes from another cluster that is an ancestor of ours, or that shares
+ * an ancestor with it. */
+bool hello_is_related(const struct hello *ours, const struct hello *theirs);
+
+/* Returns true if both clusters have a time of recovery, and theirs is the later. Clocks can be
+ * wrong, so an ancestor of our cluster is never later. */
+bool hello_is_recovered_later(const struct hello *ours, const struct hello *theirs);
 
 /* Returns true if the hello's connection is no newer than the connection with this session and
  * number. Connections of different sessions cannot be ordered, so a hello from another session

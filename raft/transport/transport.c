@@ -41,6 +41,15 @@ bool transport_admits(struct transport *transport, const struct hello *theirs,
                                    why);
 }
 
+struct hello transport_own_hello(const struct transport *transport)
+{
+    struct hello hello = transport->self;
+    if (transport->events.recall_ancestry != NULL) {
+        hello.ancestry = transport->events.recall_ancestry(transport->events.context);
+    }
+    return hello;
+}
+
 void transport_store_hello(struct peer *peer, const struct hello *hello)
 {
     memcpy(peer->client_address, hello->client_address, sizeof peer->client_address);

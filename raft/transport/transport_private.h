@@ -192,6 +192,8 @@ void transport_arm_timer(struct transport *transport);
 bool transport_admits(struct transport *transport, const struct hello *theirs,
                       uint64_t *removed_index, struct error *why);
 void transport_store_hello(struct peer *peer, const struct hello *hello);
+/* Returns `self` with the current ancestry, which a node learns only when it receives a state. */
+struct hello transport_own_hello(const struct transport *transport);
 
 /* Counts a rejected connection and reports it for logging, subject to a rate limit. Defined in
  * accept.c. */

@@ -40,10 +40,11 @@ class FencingCase(RecoveryCase):
         self.start_alone(new)
         return node
 
-    def stopped_standby(self, cluster: Cluster) -> str:
+    def stopped_standby(self, cluster: Cluster, address: str = "") -> str:
         """Adds a standby, and stops it once it is registered. Returns its peer address."""
         (leader,) = cluster.nodes
         standby = cluster.new_node(2)
+        self.move(standby, address or standby.peer_address)
         standby.start()
         self.holdfast(cluster, "cluster", "add", 2, standby.peer_address)
         read_log = leader.stubs.cluster.ReadLog
@@ -230,17 +231,16 @@ class Fencing(FencingCase):
         self.assertIn("MUG", self.holdfast(old, "stock", "get", "MUG", "--stale").stdout)
         self.assertIn("MUG", self.holdfast(old, "stock", "list", "--stale").stdout)
 
-    def test_an_earlier_ancestor_raises_the_alarm_and_is_not_fenced(self) -> None:
+    def test_an_earlier_ancestor_is_fenced(self) -> None:
         old, cluster_id = self.lose_cluster()
         middle = self.force(old.nodes.pop(), self.new_cluster(1), cluster_id, *REPLACE)
         middle_id = status(middle).cluster_id
         middle.kill()
         successor = self.force(middle, self.new_cluster(1), middle_id, *REPLACE)
-        old.start()
-        everyone = [successor, *old.nodes]
-        wait_until(lambda: all(status(node).split_brain for node in everyone), "a node reports no split brain", 60)
-        self.assertIn(cluster_id, status(successor).split_brain)
-        self.assertFalse(any(status(node).fenced for node in everyone))
+        for node in old.nodes:
+            node.start()
+        self.wait_fenced(old.nodes)
+        self.assertFalse(status(successor).fenced)
 
     def test_a_backup_restored_on_every_node_fails_verification(self) -> None:
         old = self.open_cluster(1)

@@ -121,7 +121,7 @@ class OldMajorityReturns(DefaultCase):
 
 
 class SecondRecovery(ArchiveCase, DefaultCase):
-    """The first cluster was recovered as the second, which has a voter and a standby, and is then lost too."""
+    """The first cluster was recovered as the second. The third is recovered at the address of the second's standby."""
 
     def setUp(self):
         super().setUp()
@@ -136,39 +136,93 @@ class SecondRecovery(ArchiveCase, DefaultCase):
         self.start_archiver(self.second).stop()
         self.third = self.new_cluster(1)
         self.third.nodes[0].peer_address = self.stopped_standby(self.second)
-        self.second.stop()
 
-    def recover(self, source, *options):
-        """Starts the third cluster, and brings the second back. Returns the clusters that the restore names."""
+    def restore_third(self, source, *options, clock_ahead=0):
         (node,) = self.third.nodes
-        done = self.expect(run(*restore_command(source, node, node.peer_address), *options))
+        clock = self.third.directory / "clock"
+        clock.write_text(f"{clock_ahead * 1000}\n")
+        arguments = restore_command(source, node, node.peer_address)[1:]
+        environment = {"HOLDFAST_TEST_CLOCK_FILE": str(clock), "HOLDFAST_TEST_SAME_VERSION": "1"}
+        return run(harness.HOLDFASTD_NEXT, *arguments, *options, environment=environment)
+
+    def force_third(self):
+        (old,), (node,) = self.first.nodes, self.third.nodes
+        new = ("--force-new-cluster", node.data, "--peer-address", node.peer_address)
+        return run(old.program, "--data", old.data, *new, "--confirm-data-loss", self.first_id)
+
+    def recover(self, create, *arguments, **options):
+        """Creates the third cluster while the second is down. Then each finds the other at a member's address."""
+        self.second.stop()
+        self.expect(create(*arguments, **options))
         self.start_alone(self.third)
         self.holdfast(self.third, "order", "sell", "order-1", "MUG=1")
-        self.second.nodes[0].start()
-        return re.findall(r"\b[0-9a-f]{16}\b", done.stdout.partition("An old node is fenced")[2])
+        (second,), (third,) = self.second.nodes, self.third.nodes
+        self.stopped_standby(self.third, second.peer_address)
+        second.start()
+        for node in (second, third):
+            wait_until(lambda node=node: node.log_events("refused-by-peer"), "the clusters do not meet", 60)
 
-    def test_an_earlier_timeline_fences_the_later_one(self):
-        named = self.recover(self.archive, "--timeline", self.first_id)
+    def assert_only_the_third_sells(self):
         self.wait_fenced(self.second.nodes)
         refused = self.holdfast(self.second, "order", "sell", "order-2", "MUG=1", "--timeout", "1s", status=3)
         self.assertIn("fenced", refused.stderr)
-        self.assertEqual(named, [self.first_id, self.second_id])
+        self.holdfast(self.third, "stock", "set", "MUG", 9)
         self.assertEqual(status(self.third.leader()).predecessor_cluster_id, self.first_id)
 
+    def assert_both_only_alert(self):
+        for cluster in (self.second, self.third):
+            self.assert_met_and_unfenced(cluster, "split-brain")
+
+    def test_a_backup_fences_the_earlier_recovery(self):
+        self.recover(self.restore_third, self.backup)
+        self.assert_only_the_third_sells()
+
+    def test_an_old_directory_fences_the_earlier_recovery(self):
+        self.recover(self.force_third)
+        self.assert_only_the_third_sells()
+
+    def test_an_archive_orders_the_recoveries_despite_a_slow_clock(self):
+        self.recover(self.restore_third, self.archive, "--timeline", self.first_id, *REPLACE, clock_ahead=-3600)
+        self.assert_only_the_third_sells()
+
     def test_an_abandoned_timeline_fences_the_current_one(self):
+        self.second.stop()
         self.expect(read_archive("abandon", self.archive, self.second_id))
-        done = self.restore(self.archive, self.third.nodes[0], "--timeline", self.second_id, *REPLACE)
-        self.assertIn(f"cluster {self.second_id} or {self.first_id}.", done.stdout)
+        (first,) = self.first.nodes
+        first.start()
+        self.first.wait_ready()
+        self.third.nodes[0].peer_address = self.stopped_standby(self.first)
+        self.expect(self.restore_third(self.archive, "--timeline", self.second_id, *REPLACE))
+        self.start_alone(self.third)
+        self.wait_fenced([first])
+
+    def test_a_fenced_node_at_a_members_address_raises_no_alarm(self):
+        self.recover(self.restore_third, self.backup, *REPLACE)
+        (second,), (third,) = self.second.nodes, self.third.nodes
+        self.wait_fenced([second])
+        third.kill()
+        refusals, alarms = len(third.log_events("refused-by-peer")), third.log_events("split-brain")
+        third.start()
+        wait_until(lambda: len(third.log_events("refused-by-peer")) > refusals, "the clusters do not meet", 60)
+        self.assertEqual(third.log_events("split-brain"), alarms)
+
+    def test_a_drill_neither_fences_nor_is_fenced_by_the_earlier_recovery(self):
+        self.recover(self.restore_third, self.backup, *NO_FENCE)
+        self.assert_both_only_alert()
 
     def test_a_drill_of_an_earlier_timeline_raises_the_alarm(self):
-        self.assertEqual(self.recover(self.archive, "--timeline", self.first_id, *NO_FENCE), [])
-        self.assert_met_and_unfenced(self.second, "split-brain")
+        self.recover(self.restore_third, self.archive, "--timeline", self.first_id, *NO_FENCE)
+        self.assert_both_only_alert()
 
-    def test_a_backup_knows_no_later_cluster_but_raises_the_alarm(self):
-        named = self.recover(self.backup)
-        self.assert_met_and_unfenced(self.second, "split-brain")
-        self.assertIn(self.second_id, status(self.third.leader()).split_brain)
-        self.assertEqual(named, [self.first_id])
+    def test_a_recovery_dated_in_the_future_only_alerts(self):
+        self.recover(self.restore_third, self.backup, *REPLACE, clock_ahead=3600)
+        self.assert_both_only_alert()
+
+    def test_a_mistaken_recovery_is_refused_while_the_second_runs(self):
+        for refused in (self.restore_third(self.backup), self.force_third()):
+            self.assertRegex(self.expect(refused, 1).stderr, "is still running.*cluster replace")
+        self.assertFalse(self.third.nodes[0].data.exists())
+        self.holdfast(self.second, "order", "sell", "order-1", "MUG=1")
 
 
 class HealthyMajority(DefaultCase):
@@ -310,7 +364,8 @@ class HostNames(DefaultCase):
         if shutil.which("ip") is None:
             self.skipTest("ip is not installed")
         force[len(self.isolated) : len(self.isolated)] = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
-        self.assertIn("An old node is fenced", self.expect(run(*force)).stdout)
+        self.assertIn("db1 resolves only to a loopback address", self.expect(run(*force), 1).stderr)
+        self.assertIn("An old node is fenced", self.expect(run(*force, "--peer-address", "127.0.1.1:7071")).stdout)
 
     def test_a_restore_does_not_trust_a_name_on_loopback(self):
         restore = [*self.holdfastd, "--restore", self.back_up(self.open_cluster(1)), "--peer-address", "db1:7071"]

@@ -167,7 +167,7 @@ class NewClusters(SyncCase):
 
         def attempt(environment):
             shutil.rmtree(data, ignore_errors=True)
-            options = ("--force-new-cluster", data, "--confirm-data-loss", cluster_id)
+            options = ("--force-new-cluster", data, "--confirm-data-loss", cluster_id, "--fence-predecessor", "on")
             return error_of(run(harness.HOLDFASTD, "--data", node.data, *options, environment=environment))
 
         steps = (*OPENING, "note of the replacement", "state")

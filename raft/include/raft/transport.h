@@ -45,6 +45,7 @@
 #include <uv.h>
 
 #include "base/error.h"
+#include "raft/ancestry.h"
 #include "raft/log_report.h"
 #include "raft/message.h"
 #include "raft/page_key.h"
@@ -102,9 +103,10 @@ struct transport_relative {
     uint64_t node_id;
     const char *address;
     bool is_fenced;
-    /* True if the node's cluster is this cluster's direct successor, and was declared to replace
-     * this cluster. */
+    /* True if the node's cluster is later than this one, and was declared a replacement. */
     bool replaces_predecessor;
+    /* The time of that cluster's recovery, if nothing else shows that it is later. Otherwise 0. */
+    int64_t claimed_ms;
 };
 
 struct transport_events {
@@ -148,16 +150,12 @@ struct transport_events {
     void (*reminded)(void *context, uint64_t peer_id, const struct peer_mark *mark);
     /* Delivers a report from transport_send_log_report. May be NULL. */
     void (*log_reported)(void *context, uint64_t peer_id, const struct log_report *report);
-    /* Returns true if this cluster descends from the given one, through any number of recoveries.
-     * May be NULL if only the predecessor is known. */
-    bool (*is_ancestor)(void *context, uint64_t cluster_id);
-    /* Returns true if the recovery that created this cluster superseded the given one. That is the
-     * predecessor, and any later cluster whose history it discarded. May be NULL. */
-    bool (*is_superseded)(void *context, uint64_t cluster_id);
+    /* Returns this cluster's ancestry. May be NULL if only the predecessor is known. */
+    struct ancestry (*recall_ancestry)(void *context);
     /* Called when a node of an ancestor cluster, or of one that was recovered from an ancestor,
      * connects, before it is refused. May be NULL. Must not close the transport. */
     void (*met_predecessor)(void *context, const struct transport_relative *node);
-    /* Called, in addition to `refused`, when a node of a successor cluster answers at a member's
+    /* Called, in addition to `refused`, when a node of a related cluster answers at a member's
      * address. Only outgoing connections trigger it, so with TLS the other end has proved that it
      * is the member's host. May be NULL. Must not close the transport. */
     void (*met_successor)(void *context, uint64_t member_id, const struct transport_relative *node);

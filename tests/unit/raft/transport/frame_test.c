@@ -486,6 +486,8 @@ static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
     hello.succeeds_caller = hello.replaces_predecessor = hello.is_fenced = true;
     hello.page_key.is_set = true;
     hello.is_outdated = false;
+    hello.ancestry.count = ANCESTRY_CLUSTERS;
+    hello.ancestry.recovered_ms = INT64_MAX;
     memset(hello.client_address, 'a', LIMIT_ADDRESS_BYTES);
     hello.client_address[LIMIT_ADDRESS_BYTES] = '\0';
     memcpy(hello.peer_address, hello.client_address, sizeof hello.peer_address);
@@ -499,6 +501,7 @@ static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
     assert_int_equal(strlen(content.refusal), LIMIT_PEER_REASON_BYTES);
     assert_int_equal(strlen(content.hello.client_address), LIMIT_ADDRESS_BYTES);
     assert_int_equal(strlen(content.hello.peer_address), LIMIT_ADDRESS_BYTES);
+    assert_memory_equal(&content.hello.ancestry, &hello.ancestry, sizeof hello.ancestry);
     assert_true(content.removed_index == UINT64_MAX);
 }
 
