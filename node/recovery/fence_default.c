@@ -24,7 +24,8 @@
 #define FIRST_BYTES_MS 500
 
 #define EXPLICIT_CHOICE                                                                            \
-    "add --fence-predecessor on to replace the old cluster, or off to leave it running"
+    "add --fence-predecessor on to fence all earlier clusters of this ledger, or off to leave "    \
+    "them running, as in a drill"
 #define REPLACE_ADVICE                                                                             \
     "If a majority of the voters works, use `holdfast cluster replace` instead. Otherwise stop "   \
     "the old nodes, or " EXPLICIT_CHOICE
@@ -166,16 +167,21 @@ static bool check_no_node_dials(const struct listening *listening, const char *a
     return true;
 }
 
-/* Debian resolves a machine's own name to 127.0.1.1, which is not where other machines dial it. */
-static bool check_resolves_as_for_peers(const char *text, struct error *error)
+/* Debian resolves a machine's own name to 127.0.1.1, which is not where other machines dial it. For
+ * such a name, this listens on all addresses, as the node will. */
+static bool listen_as_for_peers(struct listening *listening, const char *text, struct error *error)
 {
     struct address address;
     bool is_loopback = false;
-    return address_parse(text, ADDRESS_TO_CONNECT, &address, error) &&
-           listening_is_loopback(text, &is_loopback, error) &&
-           (!is_loopback || address.kind != ADDRESS_NAME ||
-            strcmp(address.host, "localhost") == 0 ||
-            error_set(error, "%s resolves only to a loopback address here", address.host));
+    char everywhere[sizeof "0.0.0.0:65535"];
+    if (!address_parse(text, ADDRESS_TO_CONNECT, &address, error) ||
+        !listening_is_loopback(text, &is_loopback, error)) {
+        return false;
+    }
+    snprintf(everywhere, sizeof everywhere, "0.0.0.0:%u", address.port);
+    bool is_own_name =
+        is_loopback && address.kind == ADDRESS_NAME && strcmp(address.host, "localhost") != 0;
+    return listening_open(listening, is_own_name ? everywhere : text, error);
 }
 
 /* Checks that no running cluster, whatever its ancestry, has a member at this address. An error
@@ -184,8 +190,7 @@ static bool check_unlisted(const char *address, const char *outcome, struct erro
 {
     struct listening listening;
     struct error cause;
-    if (!check_resolves_as_for_peers(address, &cause) ||
-        !listening_open(&listening, address, &cause)) {
+    if (!listen_as_for_peers(&listening, address, &cause)) {
         return error_set(
             error,
             "%s, because the old cluster may still be running: %s. Run this where other nodes "

@@ -364,13 +364,17 @@ class HostNames(DefaultCase):
         if shutil.which("ip") is None:
             self.skipTest("ip is not installed")
         force[len(self.isolated) : len(self.isolated)] = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
-        self.assertIn("db1 resolves only to a loopback address", self.expect(run(*force), 1).stderr)
-        self.assertIn("An old node is fenced", self.expect(run(*force, "--peer-address", "127.0.1.1:7071")).stdout)
+        self.assertIn("An old node is fenced", self.expect(run(*force)).stdout)
 
-    def test_a_restore_does_not_trust_a_name_on_loopback(self):
+    def test_a_name_on_loopback_is_checked_on_all_addresses(self):
         restore = [*self.holdfastd, "--restore", self.back_up(self.open_cluster(1)), "--peer-address", "db1:7071"]
-        self.assertIn("db1 resolves only to a loopback address", self.expect(run(*restore), 1).stderr)
-        self.expect(run(*restore, "--fence-predecessor", "on"))
+        if shutil.which("ip") is None:
+            self.skipTest("ip is not installed")
+        dialer = "while :; do echo hello >/dev/tcp/127.0.0.9/7071; sleep 0.1; done >/dev/null 2>&1"
+        script = f'ip link set lo up; {dialer} & "$@"; status=$?; kill $!; exit $status'
+        dialed = [*self.isolated, "bash", "-c", script, "bash", *restore[len(self.isolated) :]]
+        self.assertIn("has db1:7071 in its member list", self.expect(run(*dialed), 1).stderr)
+        self.assertIn("An old node is fenced", self.expect(run(*restore)).stdout)
 
 
 class RevokedAccess(ArchiveCase):
