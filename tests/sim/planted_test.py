@@ -171,7 +171,7 @@ CAUGHT = {
     "one-vote-stops": Planted(("fail-stop",), 20, SPOILT, WRONG),
     "leader-exempts-itself": Planted(("liveness",), 60, SPOILT),
     "copies-count": Planted(("fail-stop",), 120, COPIES, WRONG, first=84),
-    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=954),
+    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=984),
     "no-deduplication": Planted(("model",), 20),
     "resent-forgotten": Planted(("final",), 60, HELD_UP),
     # Fail-stop: the ledger itself, when the order gives back, or takes out, what was never held.
@@ -180,7 +180,7 @@ CAUGHT = {
     "edit-gives-nothing-back": Planted(("model",), 60),
     "sale-stays-on-hand": Planted(("model",), 20),
     "count-forgets-sales": Planted(("model",), 250),
-    "cancel-keeps-sale": Planted(("model",), 20),
+    "cancel-keeps-sale": Planted(("model",), 20, first=21),
     "backorder-takes-held": Planted(("model",), 60),
     "batch-not-undone": Planted(("model",), 60),
     "transfer-stays-on-its-way": Planted(("model",), 20),
