@@ -89,9 +89,10 @@ static void clients_may_close_while_they_wait(void **state)
     (void)state;
     struct busy_server busy;
     send_from_all(&busy, REQUEST REQUEST);
-    for (size_t i = 0; i < PEERS; i++) {
-        (i % 2 == 0 ? socket_peer_close : socket_peer_reset)(&busy.peers[i]);
+    for (size_t i = 0; i < PEERS; i += 2) {
+        socket_peer_reset(&busy.peers[i]);
     }
+    close_peers(&busy);
     run_until(&busy.fixture.loop, none_is_connected, &busy.fixture);
     assert_int_equal(busy.fixture.notices, 0);
     loop_fixture_close(&busy.fixture);
