@@ -353,7 +353,8 @@ static void print_result(const struct restore *restore, const struct backup_find
     print_users(restore);
     if (restore->timeline.purpose != TIMELINE_SERVICE) {
         printf("\nThis is a rehearsal%s. To put the ledger into service, restore it again without "
-               "--rehearsal and --read-only.\n",
+               "--rehearsal and --read-only.\n"
+               "Start it with a configuration file that has other addresses than production's.\n",
                options->is_read_only ? " that stays read-only" : "");
     }
     printf("\n"
