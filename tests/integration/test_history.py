@@ -112,7 +112,10 @@ class History(harness.TestCase):
             return grpc.StatusCode.RESOURCE_EXHAUSTED in codes
 
         wait_until(some_are_refused, "as many sums at once as anybody asks for")
-        for future in [self.ledger.SumHistory.future(request, timeout=seconds(60)) for _ in range(AT_ONCE)]:
+        unwanted = [self.ledger.SumHistory.future(request, timeout=seconds(60)) for _ in range(AT_ONCE)]
+        # Let their headers go out first. grpcio would reset a stream that it has not opened, which ends the connection.
+        self.ledger.GetStock(get_stock("sum-busy"), timeout=seconds(60))
+        for future in unwanted:
             future.cancel()  # makes room soon
 
         def is_served():
