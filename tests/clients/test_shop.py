@@ -50,9 +50,10 @@ class Shop:
             assert output.readline() == f"listening on http://{self.address}\n"
 
     def kill(self):
-        if self.process is not None:
-            self.process.kill()
-            self.process.wait()
+        process = self.process  # another thread may restart the shop as soon as it has died
+        if process is not None:
+            process.kill()
+            process.wait()
 
     def try_request(self, path, body=None):
         """Sends a POST if there is a body. Returns None if the shop is unavailable."""
