@@ -1368,7 +1368,7 @@ type Stock struct {
 	Retired            bool                   `protobuf:"varint,12,opt,name=retired,proto3" json:"retired,omitempty"`                                                   // no longer sold
 	Incoming           int64                  `protobuf:"varint,13,opt,name=incoming,proto3" json:"incoming,omitempty"`                                                 // units in transit
 	Overcommitted      int64                  `protobuf:"varint,16,opt,name=overcommitted,proto3" json:"overcommitted,omitempty"`                                       // reserved units that exceed `sellable`
-	CountedAt          *timestamppb.Timestamp `protobuf:"bytes,17,opt,name=counted_at,json=countedAt,proto3" json:"counted_at,omitempty"`                               // the last count, or SetStock that changed on_hand
+	CountedAt          *timestamppb.Timestamp `protobuf:"bytes,17,opt,name=counted_at,json=countedAt,proto3" json:"counted_at,omitempty"`                               // the last count, or SetStock that changed the quantity
 	BackorderLimit     int64                  `protobuf:"varint,14,opt,name=backorder_limit,json=backorderLimit,proto3" json:"backorder_limit,omitempty"`               // maximum backordered units
 	Backordered        int64                  `protobuf:"varint,15,opt,name=backordered,proto3" json:"backordered,omitempty"`                                           // not included in `reserved`
 	Confirmed          int64                  `protobuf:"varint,19,opt,name=confirmed,proto3" json:"confirmed,omitempty"`                                               // the part of `reserved` that confirmed orders hold

@@ -53,7 +53,7 @@ typedef struct hf_stock_details {
     int64_t incoming;     /* units in transit */
     /* The number of units by which `reserved` exceeds the sellable quantity. */
     int64_t overcommitted;
-    /* The time of the last count, or of the last SetStock that changed on_hand. 0 if there was
+    /* The time of the last count, or of the last SetStock that changed the quantity. 0 if there was
      * none. */
     int64_t counted_at_ms;
     int64_t backorder_limit; /* maximum backordered units */

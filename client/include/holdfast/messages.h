@@ -55,7 +55,7 @@ typedef struct hf_v1_stock {
     bool retired; /* no longer sold */
     int64_t incoming; /* units in transit */
     int64_t overcommitted; /* reserved units that exceed `sellable` */
-    int64_t counted_at_ms; /* the last count, or SetStock that changed on_hand */
+    int64_t counted_at_ms; /* the last count, or SetStock that changed the quantity */
     int64_t backorder_limit; /* maximum backordered units */
     int64_t backordered; /* not included in `reserved` */
     int64_t confirmed; /* the part of `reserved` that confirmed orders hold */
