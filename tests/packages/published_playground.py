@@ -107,7 +107,8 @@ class Playground(unittest.TestCase):
 
     def place_the_first_order(self, printed):
         environment = {
-            "PATH": f"{self.config['root']['path']}/usr/local/bin",
+            # The image's own command line can need a newer glibc than this machine has.
+            "PATH": str(BUNDLE.parent / "cluster"),
             "HOLDFAST_ENDPOINTS": printed["ready"],
             "HOLDFAST_TOKEN": printed["token"],
         }
