@@ -166,6 +166,7 @@ static void versions_are_pinned(void **state)
         [1] = "bee3ac2a7850034d5e2e7a704eededc2", [2] = "74fd34f88f43d148789cce65987fdd0f",
         [3] = "7dd2266808712c2ad67e3379270841c5", [4] = "99864ea9db19c5de675c729a3554d85e",
         [5] = "9822a4ba1e1f20180ee7a60e131add1d", [6] = "d3c9ef9809eb4c2110ebb2d4fb9dbfb2",
+        [7] = "91e898ccc4e6d6bd3f547677b99498e2",
     };
     (void)state;
     enum { PINNED = (sizeof digests / sizeof *digests) - 1 };
