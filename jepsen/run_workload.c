@@ -17,12 +17,14 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <time.h>
 
 #include <holdfast/holdfast.h>
 
+#include "base/limits.h"
 #include "clock.h"
 #include "linearizability/order_rules.h"
 #include "load.h"
@@ -132,8 +134,8 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
 
 /* ---- the run ---- */
 
-/* Returns false if the cluster's ledger version is older than the checkers require. An unreachable
- * cluster passes this check, because running the workload will report that problem. */
+/* Returns false if the cluster's ledger version is older than the checkers require. It asks only
+ * the first endpoint, and passes if that is unreachable, because the other nodes may be serving. */
 static bool check_ledger_version(const struct arguments *arguments, struct error *error)
 {
     hf_options options;
@@ -142,7 +144,10 @@ static bool check_ledger_version(const struct arguments *arguments, struct error
     options.endpoints = arguments->endpoints;
     options.timeout_ms = (uint32_t)arguments->timeout_ms;
     hf_client *client = hf_client_open(&options);
-    bool is_older = client != NULL && hf_get_status(client, NULL, NULL, &status) == HF_OK &&
+    char first[LIMIT_ADDRESS_BYTES + 1];
+    snprintf(first, sizeof first, "%.*s", (int)strcspn(arguments->endpoints, ","),
+             arguments->endpoints);
+    bool is_older = client != NULL && hf_get_status(client, first, NULL, &status) == HF_OK &&
                     status->ledger_version < ORDER_RULES_VERSION;
     if (is_older) {
         error_set(error,
