@@ -1422,7 +1422,7 @@ typedef struct hf_v1_list_transfers_request {
     bool with_lines; /* include each transfer's `lines` and `progress`; pages may then be shorter */
 } hf_v1_list_transfers_request;
 
-/* Lists transfers in transit, or closed ones, by id and without their lines. */
+/* Lists transfers in transit, or closed ones, in the order of their ids. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_transfers(
     hf_client *client, const hf_v1_list_transfers_request *request,
     const hf_call_options *options, hf_v1_list_transfers_response **out);
