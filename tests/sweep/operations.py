@@ -52,9 +52,13 @@ class Site:
     def recover(self):
         """Restarts the nodes, even during a log repair. A verification then clears any false report of damage."""
         self.restart()
-        self.node.wait_log_repaired()
+        self.node.wait_repaired("log")
         self.node.call("Cluster/Verify")
         self.node.skip_log()
+        if self.joiner in self.nodes:
+            # At its start, a node logs stored damage again, and then replaces its state.
+            self.joiner.wait_repaired("state")
+            self.joiner.skip_log()
 
     def wait_ready(self):
         """Returns the newest member, once it has a state."""

@@ -189,13 +189,13 @@ class Node:
             status = f"no answer: {error}"
         return f"{log}status of node {self.id}: {status}\n"
 
-    def wait_log_repaired(self):
-        """A log segment that could not be read counts as damaged until the node has trimmed it."""
+    def wait_repaired(self, kind):
+        """After a failed read, a log segment is damaged until it is trimmed, and a state until it is replaced."""
 
         def is_repaired():
-            return all(damage["kind"] != "log" for damage in self.call("Cluster/Status").get("damage", []))
+            return all(damage["kind"] != kind for damage in self.call("Cluster/Status").get("damage", []))
 
-        self.wait_until(is_repaired, "its log is repaired")
+        self.wait_until(is_repaired, f"its {kind} is repaired")
 
     def wait_compacted(self):
         self.wait_until(lambda: self.metric("holdfast_state_compaction_pending_bytes") == 0, "compaction has ended")
