@@ -17,7 +17,7 @@ TOGETHER = (
     ("orders", "torn", "idempotency", "events"), ("holds", "queries", "single", "membership"), ("expiry", "checkout", "transfers", "batches"),
     ("undone", "fulfilment", "backorders", "counts"), ("shelf",), ("settings",), ("policies",),
 )  # fmt: skip
-SECONDS = 3
+SECONDS = round(harness.slowed(3))
 
 
 class Against(harness.TestCase):
