@@ -16,9 +16,9 @@ readonly CONDA_PACKAGES=(
     conda-gcc-specs # makes the compiler search the environment's headers and libraries
     cryptography
     expat=2
-    gcc=14
+    gcc=16
     grpcio
-    gxx=14
+    gxx=16
     isa-l=2
     jansson=2
     libcurl=8
@@ -37,7 +37,7 @@ readonly CONDA_PACKAGES=(
     pkg-config
     protobuf=6
     protobuf-c=1.5
-    python=3.13
+    python=3.14                # conda-forge has no grpcio for 3.15
     'rocksdb=9.10.0=*_default' # the other builds replace malloc with jemalloc
     sysroot_linux-64=2.34      # the oldest glibc that runs the programs
     xxhash=0.8
