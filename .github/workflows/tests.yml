@@ -32,11 +32,12 @@ jobs:
       - name: Install git
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates git
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the lint baseline and the previous release are in the history
+      - uses: ./.github/actions/toolchains
       - uses: ./.github/actions/caches
         with:
           scope: gate-debian-${{ matrix.debian }}
@@ -103,13 +104,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-go@v7
-        with:
-          go-version: "1.26"
-          cache: false
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
+      - uses: ./.github/actions/toolchains
       - uses: ./.github/actions/caches
         with:
           scope: ${{ matrix.part }}-debian-${{ matrix.debian }}

@@ -16,8 +16,6 @@ from medusa_package import run
 
 import tools
 
-OLDEST_NODE = json.loads((medusa_package.CLIENT / "package.json").read_text())["engines"]["node"].removeprefix(">=")
-
 
 def report(*versions):
     print("\nNOTE:", ", ".join(version.strip() for version in versions), file=sys.stderr, flush=True)
@@ -29,9 +27,9 @@ def install_runtime(place, package):
     return programs, {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"}
 
 
-def node(place, package="nodejs"):
+def node(place):
     """The package's own tests are installed too, in `place / "test"`."""
-    programs, environment = install_runtime(place, package)
+    programs, environment = install_runtime(place, "nodejs")
     client = medusa_package.built_client()
     tarball = run("npm", "pack", "--silent", "--ignore-scripts", "--pack-destination", place, directory=client).strip()
     (place / "package.json").write_text('{"private": true}')

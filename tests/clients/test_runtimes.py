@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The shared client cases on current runtimes, with TLS to an IP address: the part `runtimes` of the full suite.
 
-usage: test_runtimes.py [Node | OldestNode | Bun | Python | Java | Go]...
+usage: test_runtimes.py [Node | Bun | Python | Java | Go]...
 """
 
 import os
@@ -57,12 +57,6 @@ class Node(Runtime, harness.TestCase):
         output = medusa_package.run(*command, directory=self.place, env=environment, timeout=harness.seconds(120))
         self.assertRegex(output, r"(?m)^# pass [1-9]")
         skips.relay_tap(output)
-
-
-class OldestNode(Node):
-    @staticmethod
-    def install(place):
-        return runtimes.node(place, f"nodejs={runtimes.OLDEST_NODE}")
 
 
 class Bun(harness.TestCase):

@@ -3,7 +3,7 @@ and conda-forge.
 
 Everything is installed on first use into one cache that all build directories share: build/deps/tools, or the
 directory named by HOLDFAST_TOOLS. A failed installation fails the test. A test is skipped only if the toolchain itself
-is missing or too old.
+is missing.
 
 The gate installs everything beforehand with tests/clients/prepare.py, and runs its tests with HOLDFAST_PREPARED=1. A
 test that needs anything else then fails instead of installing it.
@@ -26,35 +26,27 @@ PLACE = pathlib.Path(os.environ.get("HOLDFAST_TOOLS") or SOURCES / "build" / "de
 INSTALL_SECONDS = 900  # a Go program is compiled with all of its dependencies
 PREPARED = os.environ.get("HOLDFAST_PREPARED") == "1"
 
-OPENAPI_VALIDATOR = "openapi-spec-validator==0.7.2"
+OPENAPI_VALIDATOR = "openapi-spec-validator==0.9.0"
 OPENAPI_GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0"
 SCHEMATHESIS = "schemathesis==4.32.5"
 CONFORMANCE = "connectrpc.com/conformance@v1.0.7"
-# Name: package, and the oldest Go that builds it. Debian 12 has Go 1.19.
 GO_PROGRAMS = {
-    "connectconformance": ("connectrpc.com/conformance/cmd/connectconformance@v1.0.7", (1, 26)),
-    "grpc-interop-client": ("google.golang.org/grpc/interop/client@v1.86.0", (1, 26)),
-    "protoc-gen-go": ("google.golang.org/protobuf/cmd/protoc-gen-go@v1.33.0", (1, 19)),
-    "protoc-gen-go-grpc": ("google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.5.1", (1, 19)),
-    "h2spec": ("github.com/summerwind/h2spec/cmd/h2spec@v2.2.1+incompatible", (1, 26)),  # it pins no dependency
+    "connectconformance": "connectrpc.com/conformance/cmd/connectconformance@v1.0.7",
+    "grpc-interop-client": "google.golang.org/grpc/interop/client@v1.86.0",
+    "protoc-gen-go": "google.golang.org/protobuf/cmd/protoc-gen-go@v1.33.0",
+    "protoc-gen-go-grpc": "google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.5.1",
+    "h2spec": "github.com/summerwind/h2spec/cmd/h2spec@v2.2.1+incompatible",
 }
 # For every run of `go`. Without -modcacherw the cache is read-only, and the build directory cannot be removed.
 GO_ENVIRONMENT = {"GOMODCACHE": str(PLACE / "go-modules"), "GOFLAGS": f"{os.environ.get('GOFLAGS', '')} -modcacherw"}
 MAVEN_REPOSITORY = PLACE / "maven"
 BUILD_OUTPUT = re.compile(r"/(__pycache__|node_modules|dist|generated|target|[^/]*\.egg-info)/")
-DEBIAN_PACKAGES = {
-    "go": "golang-go",
-    "javac": "default-jdk-headless",
-    "mvn": "maven",
-    "node": "nodejs",
-    "npm": "npm",
-    "php": "php-cli",
-    "protoc": "protobuf-compiler",
-}
+DEBIAN_PACKAGES = {"php": "php-cli", "protoc": "protobuf-compiler"}
+PYTHON = "python3.15"  # the tests themselves may run on Debian's older Python
 
 
 class Missing(unittest.SkipTest):
-    """A toolchain is not installed, or is too old."""
+    """A toolchain is not installed."""
 
 
 class NotPrepared(RuntimeError):
@@ -73,14 +65,6 @@ def require(*programs):
         if shutil.which(program) is None:
             hint = f": apt-get install {DEBIAN_PACKAGES[program]}" if program in DEBIAN_PACKAGES else ""
             raise Missing(f"{program} is not installed{hint}")
-
-
-def _require_version(command, oldest):
-    require(command[0])
-    output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-    found = re.search(r"(\d+)\.(\d+)", output)
-    if (int(found[1]), int(found[2])) < oldest:
-        raise Missing(f"{command[0]} {oldest[0]}.{oldest[1]} or later is required, but {found[0]} is installed")
 
 
 @contextlib.contextmanager
@@ -142,15 +126,15 @@ def _go_download(*modules, directory=None):
 
 def go_program(name):
     """Returns the path of one of GO_PROGRAMS."""
-    package, oldest = GO_PROGRAMS[name]
-    _require_version(["go", "version"], oldest)
+    package = GO_PROGRAMS[name]
+    require("go")
     directory = cached(package, lambda place: _run("go", "install", package, GOBIN=str(place), **GO_ENVIRONMENT))
     return directory / package.partition("@")[0].rpartition("/")[2]
 
 
 def go_modules(directory):
     """Downloads the dependencies of the Go module in this directory. GO_ENVIRONMENT makes `go` find them."""
-    _require_version(["go", "version"], (1, 19))
+    require("go")
     _go_download(directory=directory)
 
 
@@ -163,8 +147,7 @@ def conformance_protos():
 
 def npm_packages(package):
     """Returns the node_modules of the npm package in this directory, with the versions of its lock file."""
-    _require_version(["node", "--version"], (18, 0))
-    require("npm")
+    require("node", "npm")
 
     def install(place):
         for name in ("package.json", "package-lock.json", ".npmrc"):
@@ -176,8 +159,7 @@ def npm_packages(package):
 
 def npm_with(*packages):
     """Returns a node_modules that has these packages, each given as NAME@VERSION."""
-    _require_version(["node", "--version"], (18, 0))
-    require("npm")
+    require("node", "npm")
 
     def install(place):
         (place / "package.json").write_text('{"private": true}')
@@ -236,23 +218,25 @@ def python_package(name, version):
     """Makes a package importable, without its dependencies."""
 
     def install(place):
-        _run(python_with(), "-m", "pip", "install", "--quiet", "--no-deps", "--target", place, f"{name}=={version}")
+        _run(python_with(base=sys.executable), "-m", "pip", "install", "--quiet", "--no-deps", "--target", place, f"{name}=={version}")
 
     sys.path.append(str(cached(f"{name}-{version}", install)))
 
 
 def python_packages(*requirements):
     """Makes these packages and their dependencies importable, in preference to the system's."""
-    environment = python_with(*requirements).parents[1]
+    environment = python_with(*requirements, base=sys.executable).parents[1]
     sys.path.insert(0, str(next(environment.glob("lib/python*/site-packages"))))
 
 
-def python_with(*requirements):
+def python_with(*requirements, base=PYTHON):
     """Returns the interpreter of a virtual environment that has these packages and their dependencies."""
+    require(base)
+    version = subprocess.run([base, "-VV"], stdout=subprocess.PIPE, text=True, check=True).stdout
 
     def install(place):
-        _run(sys.executable, "-m", "venv", place)
+        _run(base, "-m", "venv", place)
         if requirements:
             _run(place / "bin" / "python", "-m", "pip", "install", "--quiet", *requirements)
 
-    return cached(f"python-{_digest(' '.join([sys.version, *requirements]))}", install) / "bin" / "python"
+    return cached(f"python-{_digest(' '.join([version, *requirements]))}", install) / "bin" / "python"

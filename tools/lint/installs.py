@@ -45,7 +45,7 @@ def python() -> Path:
     return install(
         "python",
         ["requirements.txt"],
-        ["/usr/bin/python3", "-m", "venv", "."],
+        ["python3.15", "-m", "venv", "."],
         ["bin/pip", "install", "--quiet", "--requirement", "requirements.txt"],
     )
 

@@ -63,7 +63,6 @@ readonly GATE_PACKAGES=(
     git
     iproute2
     jq
-    maven
     procps
     python3-jsonschema
     python3-venv
@@ -93,13 +92,6 @@ readonly FULL_PACKAGES=(
     python3-pika
     redis-tools
     sqlite3
-)
-# The toolchains of the client packages, by command. One that is already on PATH is used, whatever installed it.
-declare -rA TOOLCHAINS=(
-    [go]=golang-go
-    [javac]=default-jdk-headless
-    [node]=nodejs
-    [npm]=npm
 )
 # What building Debian packages needs in addition to BUILDERS:
 readonly PACKAGERS=(
@@ -145,19 +137,11 @@ missing_packages() {
     done
 }
 
-# missing_toolchains COMMAND...: prints the package of each command that is not on PATH.
-missing_toolchains() {
-    local command
-    for command in "$@"; do
-        command -v "$command" >/dev/null || echo "${TOOLCHAINS[$command]}"
-    done
-}
-
 # need_gate [PACKAGE...]: installs what the gate needs, and these packages.
 need_gate() {
-    local toolchains
-    mapfile -t toolchains < <(missing_toolchains "${!TOOLCHAINS[@]}")
-    need "${BUILDERS[@]}" "${QUICK_PACKAGES[@]}" "${GATE_PACKAGES[@]}" "${toolchains[@]}" "$@"
+    need_apt
+    need_toolchains "${!TOOLCHAINS[@]}"
+    need "${BUILDERS[@]}" "${QUICK_PACKAGES[@]}" "${GATE_PACKAGES[@]}" "$@"
 }
 
 has_apt() {
