@@ -1,7 +1,6 @@
 """The client packages. Each is built by its language's own tool, in a copy of the sources."""
 
 import shutil
-import sys
 from pathlib import Path
 
 from common import copy_sources, run, version, write_tarball
@@ -13,7 +12,7 @@ def copy_client(language: str, work: Path) -> Path:
 
 
 def python(output: Path, work: Path) -> None:
-    run(sys.executable, "-m", "venv", work / "venv")
+    run("python3.15", "-m", "venv", work / "venv")
     run(work / "venv/bin/pip", "wheel", "--no-deps", "--wheel-dir", output, copy_client("python", work))
 
 

@@ -26,7 +26,7 @@ def write_wheel(output: Path, tree: Path, glibc: str) -> None:
         "holdfast_server/py.typed": "",
         f"{name}.dist-info/METADATA": (
             f"Metadata-Version: 2.1\nName: holdfast-server\nVersion: {version()}\nSummary: {SUMMARY}\n"
-            "Requires-Python: >=3.9\n"
+            "Requires-Python: >=3.15\n"
         ),
         f"{name}.dist-info/WHEEL": f"Wheel-Version: 1.0\nGenerator: holdfast\nRoot-Is-Purelib: false\nTag: {tag}\n",
         f"{name}.dist-info/entry_points.txt": f"[console_scripts]\n{scripts}",

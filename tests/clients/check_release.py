@@ -42,7 +42,7 @@ def save_sample(page: str, name: str) -> None:
 
 
 def check_python(release: pathlib.Path) -> None:
-    run(sys.executable, "-m", "venv", "venv")
+    run("python3.15", "-m", "venv", "venv")
     run("venv/bin/pip", "install", only(release, "holdfast-*.whl"))
     run("venv/bin/pip", "install", "pytest", only(release, "holdfast_server-*.whl"))
     save_sample("client/python/README.md", "test_shop.py")

@@ -32,12 +32,12 @@ JAVA_OPTIONS = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")  # halves the CPU
 # The package's build and runtime dependencies, mypy, and the imports of the pytest plugin and the example.
 PYTHON_PACKAGES = (
     "grpcio==1.86.1",
-    "grpcio-tools==1.86.0",
+    "grpcio-tools==1.86.1",
     "protobuf==7.37.1",
     "setuptools==84.2.1",
     "mypy==2.5.0",
-    "types-protobuf==7.37.0.20261223",
-    "types-grpcio==1.85.0.20261028",
+    "types-protobuf==7.37.0.20261227",
+    "types-grpcio==1.86.1.20261226",
     "pytest==9.2.0",
     "flask==3.1.3",
 )

@@ -12,6 +12,7 @@ import sys
 CASES = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(CASES.parent / "integration"))
 import harness  # noqa: E402 - first: it finds grpcio and the stubs
+import prepare  # noqa: E402
 import programs  # noqa: E402
 import released  # noqa: E402
 import shelf_cases  # noqa: E402
@@ -25,8 +26,7 @@ import tools  # noqa: E402
 PACKAGE = SOURCES / "client" / "python"
 DRIVER = CASES / "drivers" / "python_client.py"
 MADE = shutil.ignore_patterns("build", "dist", "*.egg-info")
-NEEDED = ["grpcio==1.86.1", "grpcio-tools==1.86.0", "setuptools>=64", "wheel", "types-protobuf", "types-grpcio", "mypy==2.5.0", "ruff==0.17.8"]
-NEEDED += ["opentelemetry-instrumentation-grpc==0.67b1", "opentelemetry-sdk==1.46.1", "pytest>=8", "flask>=3"]
+NEEDED = [*prepare.PYTHON_PACKAGES, "ruff==0.17.9", "opentelemetry-instrumentation-grpc==0.67b2", "opentelemetry-sdk==1.46.2"]
 
 
 def run(*command, status=0, **options):
@@ -58,10 +58,6 @@ class PythonPackage(harness.TestCase):
         done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=seconds(300), check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         skips.relay_unittest(done.stderr)
-
-    def test_with_debians_grpcio(self):
-        """It is the oldest supported release, and words its errors differently."""
-        run(sys.executable, "-B", PACKAGE / "tests" / "test_client.py", "Unsent", env=self.environment)
 
     def pytest(self, *files, **options):
         output = run(self.python, "-m", "pytest", "--quiet", "-p", "no:cacheprovider", *files, **options)
@@ -146,7 +142,7 @@ class PythonPackage(harness.TestCase):
 
     def test_first_order(self):
         """The README's first program, as it stands there but for the addresses."""
-        (code,) = re.findall(r"^```python\n(from datetime import timezone\n.*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+        (code,) = re.findall(r"^```python\n(from datetime import UTC\n.*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)
         self.assertRegex(run(*self.with_package, "-c", programs.first_order(self, code)), "^held until 20")
 
 

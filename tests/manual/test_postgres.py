@@ -29,7 +29,7 @@ from story_shops import open_shop  # noqa: E402
 
 import tools  # noqa: E402
 
-PACKAGES = ("django==5.2.7", "psycopg[binary]==3.2.10")
+PACKAGES = ("django==6.1.4", "psycopg[binary]==3.3.11")
 BLOCKS = pages.blocks((pages.SOURCES / "docs/guides/order-database.md").read_text())
 PSYCOPG_SAMPLE, DJANGO_SAMPLE = (block.text for block in BLOCKS if block.argument == "tests/manual/test_postgres.py")
 
@@ -78,8 +78,7 @@ class Rollbacks(harness.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.host = start_postgres(cls)
-        (site,) = tools.python_with(*PACKAGES).parents[1].glob("lib/*/site-packages")
-        sys.path.insert(0, str(site))
+        tools.python_packages(*PACKAGES)
 
     def setUp(self):
         self.shop = open_shop(self, self.open_cluster(1), "Shop")

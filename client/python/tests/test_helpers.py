@@ -116,7 +116,7 @@ def test_explicit_forms_refuse_the_other_meaning(name: str) -> None:
         ("reserve", {"order_id": 17}, "reserve: order_id must be a str, not int 17"),
         ("deduct_all", {"order_id": "o", "requested_at": 1700000000}, "requested_at must be a datetime (convert a Unix time"),
         ("extend", {"ttl": 900}, "ttl must be a timedelta"),
-        ("extend", {"ttl": datetime.datetime.now(datetime.timezone.utc)}, "ttl must be a timedelta"),
+        ("extend", {"ttl": datetime.datetime.now(datetime.UTC)}, "ttl must be a timedelta"),
         ("deduct_now", {"occurred_at": NAIVE}, "occurred_at has no time zone"),
         ("deduct_lines", {"lines": lines(1), "requested_at": NAIVE}, "requested_at has no time zone"),
         ("list_history_iter", {"since": NAIVE}, "since has no time zone"),
@@ -156,7 +156,7 @@ def test_a_wrong_timeout_is_named() -> None:
 
 
 def test_a_purchase_limit_takes_a_datetime(holdfast_client: Client) -> None:
-    until = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=1)
+    until = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=1)
     holdfast_client.set_stock(sku="LIMITED", on_hand=5).raise_for_verdict()
     limits = [{"key": "ann", "maximum": 1, "until": until}]
     result = holdfast_client.reserve(order_id="limited", lines=[{"sku": "LIMITED", "quantity": 2}], purchase_limits=limits)
@@ -164,7 +164,7 @@ def test_a_purchase_limit_takes_a_datetime(holdfast_client: Client) -> None:
 
 
 def test_a_lot_takes_a_datetime(holdfast_client: Client) -> None:
-    end = datetime.datetime(2099, 3, 31, 22, tzinfo=datetime.timezone.utc)
+    end = datetime.datetime(2099, 3, 31, 22, tzinfo=datetime.UTC)
     lots = [{"lot": "L1", "quantity": 5, "expires": "2099-03-31", "expires_at": end}]
     holdfast_client.set_stock(sku="MILK", on_hand=5, lots=lots).raise_for_verdict()
     assert [row.expires_at.seconds for row in holdfast_client.list_lot_stock_iter(sku="MILK")] == [end.timestamp()]

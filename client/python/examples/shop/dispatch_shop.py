@@ -3,8 +3,6 @@
 To sell one order, start a playground and run: python dispatch_shop.py
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ Each statement must commit at once, outside any transaction of your driver or fr
 parcel or a refund, so an order could get both. docs/guides/order-database.md shows how with psycopg and Django.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import sqlite3

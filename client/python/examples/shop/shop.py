@@ -3,13 +3,11 @@
 To sell one order, start a playground and run: python shop.py
 """
 
-from __future__ import annotations
-
 import os
 import uuid
 from collections import Counter
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import holdfast
@@ -93,7 +91,7 @@ class Shop:
     def on_payment_succeeded(self, order_id: str) -> str:
         self.orders.load_or_add(Order(order_id, "review", cart={}, charged={}))  # in case the order is unknown
         while (order := self.orders.load(order_id)).paid_at is None:
-            self.orders.update(order, status=self.after_payment(order), paid_at=datetime.now(timezone.utc).isoformat())
+            self.orders.update(order, status=self.after_payment(order), paid_at=datetime.now(UTC).isoformat())
         return self.settle(order_id)
 
     def after_payment(self, order: Order) -> str:

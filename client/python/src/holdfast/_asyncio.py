@@ -5,7 +5,7 @@ import contextlib
 import threading
 import time
 from collections.abc import AsyncIterator, Iterable
-from typing import Any, Optional, Union
+from typing import Any
 
 import grpc
 import grpc.aio
@@ -31,12 +31,12 @@ class AsyncClient(AsyncCalls):
 
     def __init__(
         self,
-        endpoints: Union[str, Iterable[str]] = "127.0.0.1:7070",
+        endpoints: str | Iterable[str] = "127.0.0.1:7070",
         *,
         timeout: float = DEFAULT_TIMEOUT,
         token: Token = None,
-        token_file: Optional[str] = None,
-        tls: Optional[Tls] = None,
+        token_file: str | None = None,
+        tls: Tls | None = None,
         leader_hints: bool = True,
         interceptors: Iterable[Any] = (),
     ) -> None:
@@ -48,7 +48,7 @@ class AsyncClient(AsyncCalls):
         self._channels: dict[str, Any] = {}
         self._waits: set[Any] = set()  # attempts and pauses under way: what `close` ends
         self._is_closed = False
-        self._loop: Optional[asyncio.AbstractEventLoop] = None
+        self._loop: asyncio.AbstractEventLoop | None = None
         self._loop_lock = threading.Lock()
 
     async def close(self) -> None:
@@ -59,7 +59,7 @@ class AsyncClient(AsyncCalls):
         for channel in self._channels.values():
             await channel.close()
 
-    async def __aenter__(self) -> "AsyncClient":
+    async def __aenter__(self) -> AsyncClient:
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -84,15 +84,15 @@ class AsyncClient(AsyncCalls):
                 self._channels[address] = grpc.aio.secure_channel(address, self._credentials, OPTIONS, interceptors=self._interceptors)
         return self._channels[address]
 
-    def _begin(self, method: Method, request: Any, timeout: Optional[float]) -> Any:
+    def _begin(self, method: Method, request: Any, timeout: float | None) -> Any:
         if method.is_stream:
             return AsyncWatch(self, method, request, timeout)
         return self._call(Call(self._places, method, request, self._timeout if timeout is None else timeout), method)
 
-    async def _iterate(self, method: Method, request: Any, timeout: Optional[float]) -> AsyncIterator[Any]:
+    async def _iterate(self, method: Method, request: Any, page_timeout: float | None) -> AsyncIterator[Any]:
         pages = Pages(method, request)
         while pages.request is not None:
-            for item in pages.take(await self._begin(method, pages.request, timeout)):
+            for item in pages.take(await self._begin(method, pages.request, page_timeout)):
                 yield item
 
     async def _call(self, call: Call, method: Method) -> Any:
@@ -160,7 +160,7 @@ class AsyncClient(AsyncCalls):
 class AsyncWatch:
     """Like Watch, for use with `async for`."""
 
-    def __init__(self, client: AsyncClient, method: Method, request: Any, timeout: Optional[float]) -> None:
+    def __init__(self, client: AsyncClient, method: Method, request: Any, timeout: float | None) -> None:
         self._stream: Any = None
         self._reading: Any = None  # its next event, which may take longer than who asks for it waits
         self._client = client
@@ -168,10 +168,10 @@ class AsyncWatch:
         self._timeout = timeout
         self._following = Following(client._places, method, request)
         self._steps = self._following.steps()
-        self._end: Optional[End] = None
+        self._end: End | None = None
         self._silence = 0.0
 
-    def __aiter__(self) -> "AsyncWatch":
+    def __aiter__(self) -> AsyncWatch:
         return self
 
     async def __anext__(self) -> pb.WatchEvent:
@@ -247,7 +247,7 @@ class AsyncWatch:
             self._stream.cancel()
             self._stream = None
 
-    async def __aenter__(self) -> "AsyncWatch":
+    async def __aenter__(self) -> AsyncWatch:
         return self
 
     async def __aexit__(self, *_: object) -> None:

@@ -2,9 +2,9 @@
 
 import pathlib
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from typing import Any, Callable, Optional, Union
+from typing import Any
 
 import grpc
 from google.protobuf.message import DecodeError
@@ -27,29 +27,29 @@ OPTIONS = [
 
 CLOSED = "the client was closed before a reply arrived"
 
-Token = Union[str, Callable[[], str], None]
+type Token = str | Callable[[], str] | None
 
 
 @dataclass(frozen=True)
 class Tls:
     """Files in PEM, read when the client is opened. Nodes must show a certificate that has the host of their address."""
 
-    ca_file: Optional[str] = None  # whose certificates nodes must have; None: of those that grpc trusts
-    certificate_file: Optional[str] = None  # who this client is, for nodes that ask
-    key_file: Optional[str] = None
+    ca_file: str | None = None  # whose certificates nodes must have; None: of those that grpc trusts
+    certificate_file: str | None = None  # who this client is, for nodes that ask
+    key_file: str | None = None
 
     def credentials(self) -> Any:
         return grpc.ssl_channel_credentials(_read(self.ca_file), _read(self.key_file), _read(self.certificate_file))
 
 
-def _read(name: Optional[str]) -> Optional[bytes]:
+def _read(name: str | None) -> bytes | None:
     return None if name is None else pathlib.Path(name).read_bytes()
 
 
 class Caller:
     """Who calls: a token, a function that gives one, or a file that is read anew for each attempt."""
 
-    def __init__(self, token: Token, token_file: Optional[str]) -> None:
+    def __init__(self, token: Token, token_file: str | None) -> None:
         if token is not None and token_file is not None:
             raise ValueError("token and token_file are mutually exclusive")
         self._token = token if token_file is None else lambda: pathlib.Path(token_file).read_text().strip()
@@ -92,5 +92,5 @@ def read_failure(error: Any) -> End:
     return End(code=error.code(), words=error.details() or "", metadata=_texts(metadata))
 
 
-def _texts(metadata: Optional[Iterable[Any]]) -> dict[str, str]:
+def _texts(metadata: Iterable[Any] | None) -> dict[str, str]:
     return {key: value for key, value in metadata or () if isinstance(value, str)}

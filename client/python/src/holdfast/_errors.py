@@ -1,6 +1,6 @@
 """Exceptions for calls that get no verdict. The type indicates whether the command may have been executed."""
 
-from typing import Any, Optional
+from typing import Any
 
 
 class Error(Exception):
@@ -60,7 +60,7 @@ class Closed(Error):
     `request` is set, as in OutcomeUnknown, if the command may have been executed. Otherwise it is None.
     """
 
-    def __init__(self, message: str, request: Optional[Any] = None) -> None:
+    def __init__(self, message: str, request: Any | None = None) -> None:
         super().__init__(message, request)
         self.request = request
         self.may_have_been_executed = request is not None
@@ -72,7 +72,7 @@ class Closed(Error):
 class Cancelled(Error):
     """The cause of the CancelledError that ends a cancelled AsyncClient call. Has the same fields as Closed."""
 
-    def __init__(self, message: str, request: Optional[Any] = None) -> None:
+    def __init__(self, message: str, request: Any | None = None) -> None:
         super().__init__(message, request)
         self.request = request
         self.may_have_been_executed = request is not None
@@ -81,7 +81,7 @@ class Cancelled(Error):
         return str(self.args[0])
 
     @staticmethod
-    def of(error: Optional[BaseException]) -> "Optional[Cancelled]":
+    def of(error: BaseException | None) -> Cancelled | None:
         """Extracts the cause from a CancelledError or asyncio TimeoutError. Returns None if no call was in flight."""
         while error is not None and not isinstance(error, Cancelled):
             error = error.__cause__

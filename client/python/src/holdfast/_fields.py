@@ -4,8 +4,8 @@ This runs only after a request could not be built. It builds each field on its o
 """
 
 import reprlib
-from collections.abc import Mapping
-from typing import Any, Callable, Optional
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from google.protobuf.descriptor import FieldDescriptor
 
@@ -30,7 +30,7 @@ _SCALARS = {
 Build = Callable[[Any], object]
 
 
-def find_problem(message_type: Any, fields: Mapping[str, Any]) -> Optional[str]:
+def find_problem(message_type: Any, fields: Mapping[str, Any]) -> str | None:
     """Describes the first invalid field, with its path in the request. Returns None if each field is valid on its own."""
     return _in_message(message_type.DESCRIPTOR, fields, "", lambda some: message_type(**some))
 
@@ -47,7 +47,7 @@ def _within(build: Build, name: str) -> Build:
     return lambda value: build({name: value})
 
 
-def _in_message(descriptor: Any, fields: Mapping[Any, Any], prefix: str, build: Build) -> Optional[str]:
+def _in_message(descriptor: Any, fields: Mapping[Any, Any], prefix: str, build: Build) -> str | None:
     for name, value in fields.items():
         field = descriptor.fields_by_name.get(name) if isinstance(name, str) else None
         if field is None:

@@ -3,7 +3,7 @@
 import datetime
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, Optional
+from typing import Any
 
 from google.protobuf import descriptor_pb2, duration_pb2, timestamp_pb2
 
@@ -29,7 +29,7 @@ class Method:
         self.selects_lines = self.python_name in _LINES_OR_ABSENT
         self.items = _items_field(described)
 
-    def message(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
+    def message(self, request: Any | None, fields: Mapping[str, Any]) -> Any:
         """The request, given as one or by its fields."""
         if request is not None:
             if fields or not isinstance(request, self.request):
@@ -44,7 +44,7 @@ class Method:
         except REJECTIONS as error:
             raise errors.Invalid(f"{self.python_name}: {find_problem(self.request, fields) or error}") from None
 
-    def message_for_all(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
+    def message_for_all(self, request: Any | None, fields: Mapping[str, Any]) -> Any:
         if fields.get("lines") is not None or getattr(request, "lines", None):
             raise errors.Invalid(f"{self.python_name}_all takes no lines. To select lines, use {self.python_name}_lines.")
         message = self.message(request, fields)
@@ -55,7 +55,7 @@ class Method:
         whole.all = True
         return whole
 
-    def message_for_lines(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
+    def message_for_lines(self, request: Any | None, fields: Mapping[str, Any]) -> Any:
         fields = {name: _as_message(name, value) for name, value in fields.items()}
         if not fields.get("lines") and not getattr(request, "lines", None):
             raise errors.Invalid(f"{self.python_name}_lines: lines is missing or empty. To select all lines, use {self.python_name}_all.")
@@ -156,7 +156,7 @@ def _as_message(name: str, value: Any) -> Any:
                 "or astimezone() on a local time."
             )
         moment = timestamp_pb2.Timestamp()
-        moment.FromDatetime(value.astimezone(datetime.timezone.utc).replace(tzinfo=None))
+        moment.FromDatetime(value.astimezone(datetime.UTC).replace(tzinfo=None))
         return moment
     if isinstance(value, datetime.timedelta):
         duration = duration_pb2.Duration()

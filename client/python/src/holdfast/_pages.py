@@ -1,6 +1,6 @@
 """The position of an iterator in a paginated read, for both clients."""
 
-from typing import Any, Optional
+from typing import Any
 
 from holdfast._methods import Method
 from holdfast._verdicts import VerdictError
@@ -12,7 +12,7 @@ class Pages:
 
     def __init__(self, method: Method, request: Any) -> None:
         self._method = method
-        self.request: Optional[Any] = method.request()
+        self.request: Any | None = method.request()
         self.request.CopyFrom(request)
 
     def take(self, page: Any) -> Any:

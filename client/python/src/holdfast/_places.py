@@ -13,9 +13,8 @@ import random
 import re
 import threading
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Callable, Optional, Union
 
 SUSPECT_MIN = 0.1  # seconds
 SUSPECT_MAX = 10.0
@@ -52,7 +51,7 @@ class Report:
     leader_id: str
 
     @staticmethod
-    def of(metadata: Mapping[str, str]) -> "Report":
+    def of(metadata: Mapping[str, str]) -> Report:
         def read(name: str, pattern: str = "[0-9a-f]{16}") -> str:
             text = metadata.get(f"holdfast-{name}", "")
             return text if text and re.fullmatch(pattern, text) else ""
@@ -76,7 +75,7 @@ def guard(identity: str, retired: Sequence[str]) -> list[tuple[str, str]]:
 
 
 class Places:
-    def __init__(self, endpoints: Union[str, Iterable[str]], start_probe: Optional[Callable[[Probe], None]] = None) -> None:
+    def __init__(self, endpoints: str | Iterable[str], start_probe: Callable[[Probe], None] | None = None) -> None:
         """`start_probe` runs a probe in the background and then calls `end_probe`. Without it, leader hints are ignored."""
         addresses = [address.strip() for address in (endpoints.split(",") if isinstance(endpoints, str) else endpoints)]
         for address in addresses:
@@ -178,7 +177,7 @@ class Places:
                 if not place.given:
                     place.is_verified, place.identity = False, ""
 
-    def _leader_named(self, report: Report) -> Optional[Place]:
+    def _leader_named(self, report: Report) -> Place | None:
         """None: the hint is ignored, and the other nodes forward."""
         if self._start_probe is None or not is_address(report.leader):
             return None
@@ -190,7 +189,7 @@ class Places:
         self._prefer(place)
         return place
 
-    def _add(self, address: str) -> Optional[Place]:
+    def _add(self, address: str) -> Place | None:
         if len(self._places) == MOST:
             idle = [old for old in self._places if not old.given and not old.is_probed and old is not self._preferred]
             if not idle:

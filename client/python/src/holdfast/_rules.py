@@ -13,7 +13,7 @@ import secrets
 import time
 from collections.abc import Generator
 from dataclasses import dataclass, field
-from typing import Any, Optional, Union
+from typing import Any
 
 import grpc
 
@@ -32,7 +32,7 @@ SILENCE = 10.0  # of a watch; a node has something to say every 2 s
 MOST_BYTES = (4 << 20) - 3  # what a node takes as one request, but for the room that `resent` needs
 
 # What grpc says of a call that has not left: there was no connection that it could have taken.
-# The last two are the old and the new wording for a name that does not resolve. grpc has no code for any of them.
+# The last two are for a name that does not resolve. grpc has no code for any of them.
 _NEVER_SENT = ("failed to connect to all addresses", "DNS resolution failed", "errors resolving ")
 
 
@@ -118,7 +118,7 @@ def check_timeout(timeout: object) -> None:
 class Call:
     """One call: `request` is the caller's message, which stays as it is."""
 
-    def __init__(self, places: Places, method: Method, request: Any, timeout: Optional[float]) -> None:
+    def __init__(self, places: Places, method: Method, request: Any, timeout: float | None) -> None:
         self._places = places
         self._method = method
         check_timeout(timeout)
@@ -134,7 +134,7 @@ class Call:
         if self._request.ByteSize() > MOST_BYTES:
             raise errors.Invalid(f"{method.python_name}: the request has {self._request.ByteSize()} bytes; the maximum is {MOST_BYTES}. Split the request")
 
-    def steps(self) -> Generator[Union[Pause, Attempt], Optional[End], Any]:
+    def steps(self) -> Generator[Pause | Attempt, End | None, Any]:
         deadline = time.monotonic() + self._timeout
         attempts = 0
         tried: set[Place] = set()
@@ -176,7 +176,7 @@ class Call:
         """What ends a call whose next attempt can't say who calls."""
         return self._error(Sense.REFUSED, End(code=grpc.StatusCode.UNAUTHENTICATED, words=str(error)), str(error))
 
-    def doubtful(self, is_under_way: bool = False) -> Optional[Any]:
+    def doubtful(self, is_under_way: bool = False) -> Any | None:
         """The request, if it may have been executed."""
         if self._may_have_been_executed or (is_under_way and not self._method.is_read):
             self._request.resent = True
@@ -212,7 +212,7 @@ class Following:
         self._may_reauthenticate = True
         self._failures = 0
 
-    def steps(self) -> Generator[Union[Pause, Attempt], Optional[End], None]:
+    def steps(self) -> Generator[Pause | Attempt, End | None]:
         while True:
             place, guard = self._places.choose(any_node=True)
             began = time.monotonic()

@@ -8,7 +8,7 @@ import sys
 import threading
 import time
 from collections.abc import Iterable, Iterator
-from typing import Any, Optional, Union
+from typing import Any
 
 import grpc
 
@@ -44,12 +44,12 @@ class Client(Calls):
 
     def __init__(
         self,
-        endpoints: Union[str, Iterable[str]] = "127.0.0.1:7070",
+        endpoints: str | Iterable[str] = "127.0.0.1:7070",
         *,
         timeout: float = DEFAULT_TIMEOUT,
         token: Token = None,
-        token_file: Optional[str] = None,
-        tls: Optional[Tls] = None,
+        token_file: str | None = None,
+        tls: Tls | None = None,
         leader_hints: bool = True,
         interceptors: Iterable[Any] = (),
     ) -> None:
@@ -70,7 +70,7 @@ class Client(Calls):
             for channel in [*self._channels.values(), *self._stream_channels]:
                 channel.close()
 
-    def __enter__(self) -> "Client":
+    def __enter__(self) -> Client:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -101,7 +101,7 @@ class Client(Calls):
             self._stream_channels.discard(channel)
         channel.close()
 
-    def _begin(self, method: Method, request: Any, timeout: Optional[float]) -> Any:
+    def _begin(self, method: Method, request: Any, timeout: float | None) -> Any:
         if method.is_stream:
             return Watch(self, method, request, timeout)
         call = Call(self._places, method, request, self._timeout if timeout is None else timeout)
@@ -125,7 +125,7 @@ class Client(Calls):
             if self._closed.is_set() and end.code is not grpc.StatusCode.OK:
                 raise errors.Closed(CLOSED, call.doubtful(is_under_way=True))
 
-    def _iterate(self, method: Method, request: Any, timeout: Optional[float]) -> Iterator[Any]:
+    def _iterate(self, method: Method, request: Any, timeout: float | None) -> Iterator[Any]:
         pages = Pages(method, request)
         while pages.request is not None:
             yield from pages.take(self._begin(method, pages.request, timeout))
@@ -233,17 +233,17 @@ class Watch:
     With a `timeout`, Unreachable is raised if nothing arrives in time; iteration can continue afterwards.
     """
 
-    def __init__(self, client: Client, method: Method, request: Any, timeout: Optional[float]) -> None:
-        self._stream: Optional[_Stream] = None
+    def __init__(self, client: Client, method: Method, request: Any, timeout: float | None) -> None:
+        self._stream: _Stream | None = None
         self._silence = 0.0  # how long the stream has been waited for in vain
-        self._end: Optional[End] = None
+        self._end: End | None = None
         self._client = client
         self._method = method
         self._timeout = timeout
         self._following = Following(client._places, method, request)
         self._steps = self._following.steps()
 
-    def __iter__(self) -> "Watch":
+    def __iter__(self) -> Watch:
         return self
 
     def __next__(self) -> pb.WatchEvent:
@@ -299,7 +299,7 @@ class Watch:
             self._stream.abandon()
             self._stream = None
 
-    def __enter__(self) -> "Watch":
+    def __enter__(self) -> Watch:
         return self
 
     def __exit__(self, *_: object) -> None:

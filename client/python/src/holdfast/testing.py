@@ -9,7 +9,6 @@ import os
 import selectors
 import shutil
 import subprocess
-from typing import Union
 
 __all__ = ["Node", "NodeError"]
 
@@ -38,7 +37,7 @@ class Node:
     program: the path of holdfastd. By default it is $HOLDFASTD, the one in the package holdfast-server, or the one on the PATH.
     """
 
-    def __init__(self, *options: str, program: Union[str, "os.PathLike[str]", None] = None) -> None:
+    def __init__(self, *options: str, program: str | os.PathLike[str] | None = None) -> None:
         path = _find_program() if program is None else os.fspath(program)
         try:
             # The node exits when its standard input ends.
@@ -67,7 +66,7 @@ class Node:
         with self._process:  # closes the pipes and waits
             self._process.terminate()  # a forked process may hold the pipe open
 
-    def __enter__(self) -> "Node":
+    def __enter__(self) -> Node:
         return self
 
     def __exit__(self, *_: object) -> None:
