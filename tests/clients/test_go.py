@@ -101,7 +101,7 @@ class Program(harness.TestCase):
         directory = WORK.new("program")
         needs = re.findall(r"^(require .*|replace .* => git\.example\.com/.*)$", README, re.MULTILINE)
         self.assertEqual(len(needs), 2, "the lines for go.mod in the README")
-        (directory / "go.mod").write_text("\n".join(["module shop", "go 1.19", *needs, ""]))
+        (directory / "go.mod").write_text("\n".join(["module shop", "go 1.27", *needs, ""]))
         for name, text in sources:
             (directory / name).write_text(text)
         shutil.copy(PACKAGE / "go.sum", directory)  # what the checksum database would say, which nobody asks here

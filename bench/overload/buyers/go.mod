@@ -1,3 +1,3 @@
 module holdfast/bench/buyers
 
-go 1.19
+go 1.27
