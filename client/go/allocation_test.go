@@ -17,7 +17,7 @@ func TestABatchedCommandNeedsFewAllocations(t *testing.T) {
 	request, reply := order("order"), &holdfastv1.ExecuteResponse{}
 	start, ended := make(chan struct{}), make(chan error)
 	defer close(start)
-	for i := 0; i < calls; i++ {
+	for range calls {
 		reply.Results = append(reply.Results, &holdfastv1.CommandResult{Verdict: holdfastv1.Verdict_OK})
 		go func() {
 			for range start {
@@ -27,11 +27,11 @@ func TestABatchedCommandNeedsFewAllocations(t *testing.T) {
 		}()
 	}
 	allocations := testing.AllocsPerRun(5, func() {
-		for i := 0; i < calls; i++ {
+		for range calls {
 			start <- struct{}{}
 		}
 		s.next().reply(reply)
-		for i := 0; i < calls; i++ {
+		for range calls {
 			if err := <-ended; err != nil {
 				t.Error(err)
 			}

@@ -160,7 +160,7 @@ func (s *script) succeeds(calls ...<-chan error) {
 // fill occupies both slots, which shows that these calls do not wait. It returns one of the requests.
 func (s *script) fill(ctx context.Context) (r *received) {
 	s.Helper()
-	for i := 0; i < unbatchedCalls; i++ {
+	for range unbatchedCalls {
 		s.reserve(ctx, order("in-flight"))
 		r = s.nextOf(1)
 	}
@@ -385,7 +385,7 @@ func TestABatchHasLimits(t *testing.T) {
 	s := newScript(t, Options{})
 	s.fill(background)
 	s.addInFlight(10 * maxBatchCalls)
-	for i := 0; i < maxBatchCalls+2; i++ {
+	for range maxBatchCalls + 2 {
 		s.reserve(background, order("small"))
 	}
 	s.nextOf(maxBatchCalls)
@@ -394,7 +394,7 @@ func TestABatchHasLimits(t *testing.T) {
 	s = newScript(t, Options{})
 	s.fill(background)
 	large := order(strings.Repeat("x", maxBatchBytes/3))
-	for i := 0; i < 5; i++ {
+	for range 5 {
 		s.reserve(background, large)
 	}
 	s.nextOf(2)
@@ -430,7 +430,7 @@ func TestALargeBatchOfCommandsDoesNotWait(t *testing.T) {
 	s := newScript(t, Options{})
 	s.fill(background)
 	var calls []<-chan error
-	for i := 0; i < minOverlapping; i++ {
+	for i := range minOverlapping {
 		calls = append(calls, s.reserve(background, order(fmt.Sprint(i))))
 	}
 	s.nextOf(minOverlapping).answer()

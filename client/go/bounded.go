@@ -32,7 +32,7 @@ func (table *endpoints) chooseBounded(now time.Time) *endpoint {
 	if len(candidates) == 0 {
 		return table.chooseAny(now)
 	}
-	return candidates[table.random.Intn(len(candidates))]
+	return candidates[table.random.IntN(len(candidates))]
 }
 
 // chooseUntried returns first, or another node if the call has tried that one. It starts again once all are tried.

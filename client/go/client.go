@@ -15,7 +15,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"math/rand"
+	"math/rand/v2"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -86,8 +86,8 @@ func Open(addresses string, options Options) (*Client, error) {
 	if options.Timeout < 0 {
 		return nil, fmt.Errorf("holdfast: Options.Timeout is %v; it must not be negative", options.Timeout)
 	}
-	seed := time.Now().UnixNano()
-	client := &Client{timeout: options.Timeout, token: options.Token, closing: make(chan struct{}), random: rand.New(rand.NewSource(seed))}
+	random := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
+	client := &Client{timeout: options.Timeout, token: options.Token, closing: make(chan struct{}), random: random}
 	if client.timeout == 0 {
 		client.timeout = defaultTimeout
 	}
@@ -126,8 +126,8 @@ func (options *Options) dial(address string) (*grpc.ClientConn, error) {
 		grpc.WithDisableRetry(), // we do it, and say so
 		grpc.WithDisableServiceConfig(),
 		grpc.WithNoProxy(),
-		grpc.WithInitialWindowSize(windowBytes),
-		grpc.WithInitialConnWindowSize(windowBytes),
+		grpc.WithStaticStreamWindowSize(windowBytes),
+		grpc.WithStaticConnWindowSize(windowBytes),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(mostReplyBytes)),
 		// A machine that is gone closes no connection: it is asked for a sign of life.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),

@@ -242,7 +242,6 @@ func TestATokenIsNotWaitedForLongerThanACall(t *testing.T) {
 func TestManyAtOnce(t *testing.T) {
 	nodes := newCluster(t, "a:1", "b:1", "c:1")
 	for address, each := range nodes {
-		address := address
 		each.reserve = func(ctx context.Context, _ *holdfastv1.ReserveRequest) (*holdfastv1.CommandResult, error) {
 			if address != "c:1" && time.Now().UnixNano()%3 == 0 {
 				return nil, nodeSays(ctx, codes.Unavailable, "no leader")
@@ -252,16 +251,14 @@ func TestManyAtOnce(t *testing.T) {
 	}
 	client := nodes.open(t, "a:1,b:1", Options{Timeout: time.Minute, DisableBatching: true})
 	var all sync.WaitGroup
-	for i := 0; i < 50; i++ {
-		all.Add(1)
-		go func() {
-			defer all.Done()
-			for j := 0; j < 10; j++ {
+	for range 50 {
+		all.Go(func() {
+			for range 10 {
 				if _, err := client.Reserve(context.Background(), order("one")); err != nil {
 					t.Error(err)
 				}
 			}
-		}()
+		})
 	}
 	all.Wait()
 	ids := map[string]bool{}

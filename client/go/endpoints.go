@@ -2,8 +2,9 @@ package holdfast
 
 import (
 	"fmt"
-	"math/rand"
+	"math/rand/v2"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -65,7 +66,7 @@ func checkAddress(address string) error {
 // newEndpoints takes "host:port,host:port". One of them, by chance, is asked first: many clients spread over the nodes.
 func newEndpoints(list string, dial func(string) (*grpc.ClientConn, error), random *rand.Rand) (*endpoints, error) {
 	table := &endpoints{dial: dial, random: random}
-	for _, address := range strings.Split(list, ",") {
+	for address := range strings.SplitSeq(list, ",") {
 		address = strings.TrimSpace(address)
 		if err := checkAddress(address); err != nil {
 			table.close()
@@ -83,7 +84,7 @@ func newEndpoints(list string, dial func(string) (*grpc.ClientConn, error), rand
 			return nil, err
 		}
 	}
-	table.preferred = table.all[table.random.Intn(len(table.all))]
+	table.preferred = table.all[table.random.IntN(len(table.all))]
 	return table, nil
 }
 
@@ -114,17 +115,16 @@ func (table *endpoints) close() {
 
 // choose returns the preferred one, or the next that is not suspect; where all are, the one whose time is over first.
 func (table *endpoints) choose(now time.Time) *endpoint {
-	for first, each := range table.all {
-		if each == table.preferred {
-			return table.chooseFrom(first, now)
-		}
+	first := slices.Index(table.all, table.preferred)
+	if first < 0 {
+		panic("the preferred endpoint stays in the table")
 	}
-	panic("the preferred endpoint stays in the table")
+	return table.chooseFrom(first, now)
 }
 
 // chooseAny is for what need not go to the leader.
 func (table *endpoints) chooseAny(now time.Time) *endpoint {
-	return table.chooseFrom(table.random.Intn(len(table.all)), now)
+	return table.chooseFrom(table.random.IntN(len(table.all)), now)
 }
 
 func (table *endpoints) chooseFrom(first int, now time.Time) *endpoint {
@@ -167,12 +167,9 @@ func (table *endpoints) hasFailed(each *endpoint, began, now time.Time) {
 	for i := 0; i < each.failures && suspect < longestSuspect; i++ {
 		suspect *= 2
 	}
-	if suspect > longestSuspect {
-		suspect = longestSuspect
-	}
 	each.failures++
 	each.failedAt = now
-	each.suspectUntil = now.Add(suspect)
+	each.suspectUntil = now.Add(min(suspect, longestSuspect))
 	if each == table.preferred {
 		table.preferred = table.choose(now)
 	}
@@ -226,6 +223,6 @@ func (table *endpoints) dropOne() bool {
 		return false
 	}
 	table.all[oldest].conn.Close()
-	table.all = append(table.all[:oldest], table.all[oldest+1:]...)
+	table.all = slices.Delete(table.all, oldest, oldest+1)
 	return true
 }

@@ -2,7 +2,7 @@ package holdfast
 
 import (
 	"fmt"
-	"math/rand"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -15,7 +15,7 @@ func after(ms int) time.Time { return start.Add(time.Duration(ms) * time.Millise
 func newTable(t *testing.T, list string) *endpoints {
 	t.Helper()
 	options := Options{}
-	table, err := newEndpoints(list, options.dial, rand.New(rand.NewSource(1)))
+	table, err := newEndpoints(list, options.dial, rand.New(rand.NewPCG(1, 1)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func TestAddresses(t *testing.T) {
 	}
 	for _, list := range []string{"", "a", "a:", ":1", "a:0", "a:65536", "a:http", "a:1,,b:2", "a:1,", strings.Join(many, ",")} {
 		options := Options{}
-		if _, err := newEndpoints(list, options.dial, rand.New(rand.NewSource(1))); err == nil {
+		if _, err := newEndpoints(list, options.dial, rand.New(rand.NewPCG(1, 1))); err == nil {
 			t.Errorf("%q was taken", list)
 		}
 	}
@@ -97,7 +97,7 @@ func TestANodeThatFailsIsNotAskedForAWhile(t *testing.T) {
 func TestAFailureCountsOnce(t *testing.T) {
 	table := newTable(t, "a:1,b:1")
 	a := table.all[0]
-	for i := 0; i < 100; i++ { // calls that a dying node has ended together
+	for i := range 100 { // calls that a dying node has ended together
 		table.hasFailed(a, after(i), after(100+i))
 	}
 	if a.failures != 1 {
@@ -116,7 +116,7 @@ func TestWhereAllAreSuspect(t *testing.T) {
 func TestLeadersAreKeptWhileThereIsRoom(t *testing.T) {
 	table := newTable(t, "a:1,b:1")
 	busy := "leader-0:1"
-	for i := 0; i < 3*mostEndpoints; i++ {
+	for i := range 3 * mostEndpoints {
 		address := fmt.Sprintf("leader-%d:1", i)
 		table.verifiedLeaderIs(address, after(i))
 		table.expect(t, after(i), address)

@@ -150,10 +150,9 @@ func TestAnIteratorReportsRefusalsAndErrors(t *testing.T) {
 	for second, wanted := range map[any]string{&pb.ListHistoryResponse{Verdict: pb.Verdict_ORDER_NOT_FOUND}: "ORDER_NOT_FOUND", ErrDenied: "denied"} {
 		client, _ := mock(t, first, second)
 		var seen string
-		client.ListHistoryIter(background, nil).All()(func(row *pb.HistoryRow, err error) bool {
+		for row, err := range client.ListHistoryIter(background, nil).All() {
 			seen += fmt.Sprintf("%s %v;", row.GetSku(), err)
-			return true
-		})
+		}
 		if seen != "A <nil>; "+wanted+";" {
 			t.Errorf("%q", seen)
 		}
@@ -164,7 +163,7 @@ func TestEveryPagedMethodHasAnIterator(t *testing.T) {
 	methods := pb.File_holdfast_v1_ledger_proto.Services().ByName("Ledger").Methods()
 	for i := 0; i < methods.Len(); i++ {
 		name := string(methods.Get(i).Name()) + "Iter"
-		if _, has := reflect.TypeOf(&Client{}).MethodByName(name); !has && methods.Get(i).Input().Fields().ByName("page_token") != nil {
+		if _, has := reflect.TypeFor[*Client]().MethodByName(name); !has && methods.Get(i).Input().Fields().ByName("page_token") != nil {
 			t.Errorf("add %s to pages.go", name)
 		}
 	}

@@ -41,9 +41,7 @@ func NewRequestID() string {
 
 func newRequestID() (id [32]byte) {
 	var random [16]byte
-	if _, err := rand.Read(random[:]); err != nil {
-		panic("cannot read random bytes: " + err.Error())
-	}
+	rand.Read(random[:]) // never returns an error
 	hex.Encode(id[:], random[:])
 	return id
 }

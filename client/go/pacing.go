@@ -39,20 +39,10 @@ func (p *pacer) observe(roundTrip time.Duration) {
 		p.fastest = roundTrip
 	}
 	p.requests = (p.requests + 1) % baselineRequests
-	p.delay += (clamp(roundTrip-p.fastest, 0, maxBatchWait) - p.delay) / 8
+	p.delay += (min(roundTrip-p.fastest, maxBatchWait) - p.delay) / 8
 }
 
 // wait returns how long a new batch may wait.
 func (p *pacer) wait() time.Duration {
-	return clamp(2*p.delay, minBatchWait, maxBatchWait)
-}
-
-func clamp(value, low, high time.Duration) time.Duration {
-	switch {
-	case value < low:
-		return low
-	case value > high:
-		return high
-	}
-	return value
+	return min(max(2*p.delay, minBatchWait), maxBatchWait)
 }

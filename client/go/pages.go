@@ -2,6 +2,7 @@ package holdfast
 
 import (
 	"context"
+	"iter"
 
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
@@ -43,10 +44,10 @@ func (it *Iterator[T]) Item() T { return it.item }
 // Err returns the error that ended the iteration, if any. A refusal, such as SKU_NOT_FOUND, is a *VerdictError.
 func (it *Iterator[T]) Err() error { return it.err }
 
-// All returns the remaining items as a sequence, for Go 1.23 or later. An error is its last element.
+// All returns the remaining items as a sequence. An error is its last element.
 //
 //	for stock, err := range client.ListStockIter(ctx, request).All() { … }
-func (it *Iterator[T]) All() func(yield func(T, error) bool) {
+func (it *Iterator[T]) All() iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for it.Next() {
 			if !yield(it.item, nil) {

@@ -73,10 +73,7 @@ func classify(code codes.Code, seen evidence) (result, Kind) {
 
 // attemptTimeout returns how long one attempt of a call may take.
 func attemptTimeout(timeout time.Duration) time.Duration {
-	if timeout/4 > shortestAttempt {
-		return timeout / 4
-	}
-	return shortestAttempt
+	return max(timeout/4, shortestAttempt)
 }
 
 // toldPause returns the retry delay that an overloaded node requested, or 0 if there is none.
@@ -100,15 +97,10 @@ func pauseAfter(attempts int, told, left time.Duration, chance float64) time.Dur
 	for i := 1; i < attempts && pause < longestPause; i++ {
 		pause *= 2
 	}
-	if pause > longestPause {
-		pause = longestPause
-	}
+	pause = min(pause, longestPause)
 	pause -= time.Duration(chance * float64(pause/2))
 	if pause < told { // with jitter, so that clients do not all retry at once
 		pause = told + time.Duration(chance*float64(told/4))
 	}
-	if pause > left-lastAttempt {
-		pause = left - lastAttempt
-	}
-	return pause
+	return min(pause, left-lastAttempt)
 }

@@ -47,11 +47,10 @@ func OK(reply proto.Message) bool {
 
 // VerdictOf returns the verdict of a *VerdictError, OK for nil, and VERDICT_UNSPECIFIED for any other error.
 func VerdictOf(err error) holdfastv1.Verdict {
-	var refusal *VerdictError
-	switch {
-	case err == nil:
+	if err == nil {
 		return holdfastv1.Verdict_OK
-	case errors.As(err, &refusal):
+	}
+	if refusal, ok := errors.AsType[*VerdictError](err); ok {
 		return refusal.Verdict
 	}
 	return holdfastv1.Verdict_VERDICT_UNSPECIFIED

@@ -53,7 +53,7 @@ func TestTheEndOfAWatch(t *testing.T) {
 	})
 	client := nodes.open(t, "a:1", Options{})
 	stream, _ := client.Watch(context.Background(), &holdfastv1.WatchRequest{Position: "old"})
-	for i := 0; i < 2; i++ { // and it stays so
+	for range 2 { // and it stays so
 		_, err := stream.Recv()
 		failed(t, err, ErrOutOfRange)
 	}

@@ -77,13 +77,11 @@ func isAnswered(err error) bool {
 func closedLoop(step func(i int) bool) {
 	var next atomic.Int64
 	var group sync.WaitGroup
-	for i := 0; i < closedLoopCallers; i++ {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+	for range closedLoopCallers {
+		group.Go(func() {
 			for step(int(next.Add(1) - 1)) {
 			}
-		}()
+		})
 	}
 	group.Wait()
 }
@@ -93,15 +91,13 @@ func openLoop(count int, call func(i int)) time.Duration {
 	var group sync.WaitGroup
 	var delay atomic.Int64
 	start := time.Now()
-	for i := 0; i < count; i++ {
+	for i := range count {
 		due := start.Add(*duration * time.Duration(i) / time.Duration(count))
 		time.Sleep(time.Until(due))
-		group.Add(1)
-		go func(i int) {
-			defer group.Done()
+		group.Go(func() {
 			delay.Add(int64(time.Since(due)))
 			call(i)
-		}(i)
+		})
 	}
 	group.Wait()
 	return time.Duration(delay.Load() / int64(count))

@@ -9,7 +9,7 @@ import (
 	"log"
 	"math/rand"
 	"os"
-	"sort"
+	"slices"
 	"time"
 )
 
@@ -76,7 +76,7 @@ func runCallers(readers []reader, length time.Duration) (all []time.Duration, se
 		all = append(all, <-results...)
 	}
 	seconds = time.Since(start).Seconds()
-	sort.Slice(all, func(i, j int) bool { return all[i] < all[j] })
+	slices.Sort(all)
 	return all, seconds
 }
 

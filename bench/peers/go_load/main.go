@@ -9,7 +9,7 @@ import (
 	"log"
 	"math/rand"
 	"os"
-	"sort"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -113,16 +113,15 @@ func runCallers(shops []shop) (total outcome) {
 	seeds := rand.New(rand.NewSource(time.Now().UnixNano()))
 	end := time.Now().Add(*duration)
 	for _, each := range shops {
-		callers.Add(1)
-		go func(at shop, seed int64) {
-			defer callers.Done()
-			result := runCaller(at, rand.New(rand.NewSource(seed)), end)
+		seed := seeds.Int63()
+		callers.Go(func() {
+			result := runCaller(each, rand.New(rand.NewSource(seed)), end)
 			lock.Lock()
 			defer lock.Unlock()
 			total.latencies = append(total.latencies, result.latencies...)
 			total.reads = append(total.reads, result.reads...)
 			total.errors = append(total.errors, result.errors...)
-		}(each, seeds.Int63())
+		})
 	}
 	callers.Wait()
 	return total
@@ -136,7 +135,7 @@ func report(total outcome, elapsed time.Duration) error {
 	if len(latencies) == 0 {
 		return fmt.Errorf("no order succeeded")
 	}
-	sort.Slice(latencies, func(i, j int) bool { return latencies[i] < latencies[j] })
+	slices.Sort(latencies)
 	figures := map[string]float64{
 		"ops_per_s": float64(len(latencies)) / elapsed.Seconds(),
 		"p50_ms":    latencies[len(latencies)/2].Seconds() * 1000,
@@ -145,7 +144,7 @@ func report(total outcome, elapsed time.Duration) error {
 		"seconds":   elapsed.Seconds(),
 	}
 	if times := total.reads; len(times) > 0 {
-		sort.Slice(times, func(i, j int) bool { return times[i] < times[j] })
+		slices.Sort(times)
 		figures["read_p99_ms"] = times[len(times)*99/100].Seconds() * 1000
 	}
 	return json.NewEncoder(os.Stdout).Encode(figures)

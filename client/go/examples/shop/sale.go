@@ -80,9 +80,7 @@ func (s *shop) prepareSale(ctx context.Context) error {
 		return err
 	}
 	s.sale = sale{Phase: announced, LimitsUntil: time.Now().AddDate(1, 0, 0), Secret: make([]byte, 32)}
-	if _, err := rand.Read(s.sale.Secret); err != nil {
-		return err
-	}
+	rand.Read(s.sale.Secret) // never returns an error
 	return s.db.save("sales", saleSKU, s.sale)
 }
 

@@ -153,9 +153,7 @@ func (d *driver) begin(asked line, work func(context.Context, line) outcome) {
 	d.lock.Lock()
 	d.cancels[asked.ID] = cancel
 	d.lock.Unlock()
-	d.underWay.Add(1)
-	go func() {
-		defer d.underWay.Done()
+	d.underWay.Go(func() {
 		said := work(ctx, asked)
 		cancel()
 		d.lock.Lock()
@@ -163,12 +161,12 @@ func (d *driver) begin(asked line, work func(context.Context, line) outcome) {
 		d.lock.Unlock()
 		said.ID = asked.ID
 		d.say(said)
-	}()
+	})
 }
 
 func failure(err error) outcome {
-	var failed *holdfast.Error
-	if !errors.As(err, &failed) {
+	failed, ok := errors.AsType[*holdfast.Error](err)
+	if !ok {
 		log.Fatalf("%T is none of the package's errors: %v", err, err)
 	}
 	said := outcome{Outcome: names[failed.Kind], Message: failed.Error(), MayHaveBeenExecuted: failed.MayHaveBeenExecuted}

@@ -10,7 +10,7 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"math/rand"
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"sync"
@@ -48,11 +48,8 @@ func main() {
 		var orders atomic.Int64
 		var callers sync.WaitGroup
 		for i := 0; i < number(os.Args[2]); i++ {
-			callers.Add(1)
-			go func(prefix string) {
-				defer callers.Done()
-				orders.Add(reserveUntil(end, client, prefix, skus))
-			}(fmt.Sprintf("bench-%s-%d-", run, i))
+			prefix := fmt.Sprintf("bench-%s-%d-", run, i)
+			callers.Go(func() { orders.Add(reserveUntil(end, client, prefix, skus)) })
 		}
 		callers.Wait()
 		fmt.Println(orders.Load())
@@ -63,7 +60,7 @@ func reserveUntil(end time.Time, client *holdfast.Client, prefix string, skus []
 	for ; time.Now().Before(end); orders++ {
 		result, err := client.Reserve(context.Background(), &holdfastv1.ReserveRequest{
 			OrderId: prefix + strconv.FormatInt(orders, 10),
-			Lines:   []*holdfastv1.Line{{Sku: skus[rand.Intn(len(skus))], Quantity: 1}},
+			Lines:   []*holdfastv1.Line{{Sku: skus[rand.IntN(len(skus))], Quantity: 1}},
 		})
 		if err != nil || result.Verdict != holdfastv1.Verdict_OK {
 			log.Fatal(result, err)
