@@ -6,6 +6,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The future result of a call. If there is no reply, it fails with a {@link HoldfastException}, which after a
@@ -38,6 +40,47 @@ public final class PendingCall<R extends Message> extends CompletableFuture<R> {
     public boolean cancel(boolean mayInterruptIfRunning) {
         call.stop(Reason.CANCELLED);
         return isCancelled();
+    }
+
+    @Override
+    public R get() throws InterruptedException, ExecutionException {
+        try {
+            return super.get();
+        } catch (CancellationException e) {
+            throw unwrapped(e);
+        }
+    }
+
+    @Override
+    public R get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            return super.get(timeout, unit);
+        } catch (CancellationException e) {
+            throw unwrapped(e);
+        }
+    }
+
+    @Override
+    public R getNow(R valueIfAbsent) {
+        try {
+            return super.getNow(valueIfAbsent);
+        } catch (CancellationException e) {
+            throw unwrapped(e);
+        }
+    }
+
+    @Override
+    public R join() {
+        try {
+            return super.join();
+        } catch (CancellationException e) {
+            throw unwrapped(e);
+        }
+    }
+
+    /** CompletableFuture wraps a cancellation in a second one, but callers expect the HoldfastException as the direct cause. */
+    private static CancellationException unwrapped(CancellationException thrown) {
+        return thrown.getCause() instanceof CancellationException original ? original : thrown;
     }
 
     boolean fail(HoldfastException failure) {

@@ -20,13 +20,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a client does without the ledger. The one node takes connections, and says nothing. */
@@ -90,8 +93,10 @@ class HoldfastClientTest {
         try (HoldfastClient client = HoldfastClient.open(address())) {
             PendingCall<?> call = client.reserveAsync(REQUEST);
             assertTrue(call.cancel(true));
-            CancellationException cancellation = assertThrows(CancellationException.class, call::join);
-            assertEquals(Reason.CANCELLED, assertInstanceOf(HoldfastException.class, cancellation.getCause()).reason());
+            for (Executable read : List.<Executable>of(call::join, call::get, () -> call.get(1, TimeUnit.MINUTES), () -> call.getNow(null))) {
+                CancellationException cancellation = assertThrows(CancellationException.class, read);
+                assertEquals(Reason.CANCELLED, assertInstanceOf(HoldfastException.class, cancellation.getCause()).reason());
+            }
         }
     }
 
