@@ -10,12 +10,12 @@
     <dependency>
       <groupId>com.puppycrawl.tools</groupId>
       <artifactId>checkstyle</artifactId>
-      <version>10.21.4</version>
+      <version>14.6.0</version>
     </dependency>
     <dependency>
       <groupId>com.google.googlejavaformat</groupId>
       <artifactId>google-java-format</artifactId>
-      <version>1.25.2</version>
+      <version>2.0.0</version>
     </dependency>
   </dependencies>
 </project>

@@ -56,7 +56,7 @@ class InterceptorTest {
         OpenTelemetry openTelemetry =
                 OpenTelemetry.propagating(
                         ContextPropagators.create(W3CTraceContextPropagator.getInstance()));
-        ClientInterceptor tracing = GrpcTelemetry.create(openTelemetry).newClientInterceptor();
+        ClientInterceptor tracing = GrpcTelemetry.create(openTelemetry).createClientInterceptor();
         SpanContext parent =
                 SpanContext.create(
                         TRACE,
@@ -104,10 +104,9 @@ class InterceptorTest {
     @Test
     void anInterceptorThatThrowsEndsTheCall() throws Exception {
         ClientInterceptor broken =
-                before(
-                        () -> {
-                            throw new IllegalStateException("no tenant");
-                        });
+                before(() -> {
+                    throw new IllegalStateException("no tenant");
+                });
         try (ScriptedNode node = new ScriptedNode();
                 HoldfastClient client = node.client().interceptors(broken).build()) {
             HoldfastException failure =
