@@ -39,22 +39,13 @@ public final class Checkout implements HttpHandler {
                     .setFieldNamingPolicy(FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES)
                     .create();
 
-    private static final class Item {
-        String sku;
-        long quantity;
-    }
+    private record Item(String sku, long quantity) {}
 
-    private static final class Cart {
-        List<Item> lines;
-    }
+    private record Cart(List<Item> lines) {}
 
     /** What the payment provider sends. A real service verifies its signature first. */
-    private static final class RefundEvent {
-        String id;
-        String orderId;
-        List<Item> lines;
-        Map<String, Object> metadata;
-    }
+    private record RefundEvent(
+            String id, String orderId, List<Item> lines, Map<String, Object> metadata) {}
 
     private final Shop shop;
 

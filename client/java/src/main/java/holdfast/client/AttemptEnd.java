@@ -42,27 +42,17 @@ final class AttemptEnd {
      */
     static AttemptEnd of(Status status, boolean isMarked, boolean wasSent) {
         String words = wordsOf(status);
-        switch (status.getCode()) {
-            case OK:
-                return new AttemptEnd(Kind.ANSWERED, null, words);
-            case INVALID_ARGUMENT:
-                return refused(Reason.INVALID, words);
-            case OUT_OF_RANGE:
-                return refused(Reason.OUT_OF_RANGE, words);
-            case FAILED_PRECONDITION:
-                return refused(Reason.REFUSED, words);
-            case UNAUTHENTICATED:
-            case PERMISSION_DENIED:
-                return refused(Reason.DENIED, words);
-            case UNIMPLEMENTED:
-                return refused(Reason.UNSUPPORTED, words);
-            case RESOURCE_EXHAUSTED:
-                return isMarked ? new AttemptEnd(Kind.OVERLOADED, Reason.OVERLOADED, words) : unanswered(wasSent, words);
-            case UNAVAILABLE:
-                return unanswered(wasSent && !isMarked, words);
-            default: // nothing is promised
-                return unanswered(wasSent, words);
-        }
+        return switch (status.getCode()) {
+            case OK -> new AttemptEnd(Kind.ANSWERED, null, words);
+            case INVALID_ARGUMENT -> refused(Reason.INVALID, words);
+            case OUT_OF_RANGE -> refused(Reason.OUT_OF_RANGE, words);
+            case FAILED_PRECONDITION -> refused(Reason.REFUSED, words);
+            case UNAUTHENTICATED, PERMISSION_DENIED -> refused(Reason.DENIED, words);
+            case UNIMPLEMENTED -> refused(Reason.UNSUPPORTED, words);
+            case RESOURCE_EXHAUSTED -> isMarked ? new AttemptEnd(Kind.OVERLOADED, Reason.OVERLOADED, words) : unanswered(wasSent, words);
+            case UNAVAILABLE -> unanswered(wasSent && !isMarked, words);
+            default -> unanswered(wasSent, words); // nothing is promised
+        };
     }
 
     /** The same, with what the node has told of a pause; null: nothing. */

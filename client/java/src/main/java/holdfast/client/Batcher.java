@@ -101,8 +101,7 @@ final class Batcher {
 
     /** Returns whether a batch would carry everything that the request says on its own. */
     static boolean takes(Message request) {
-        if (request instanceof GetStockRequest) {
-            GetStockRequest read = (GetStockRequest) request;
+        if (request instanceof GetStockRequest read) {
             return read.getConsistencyValue() == 0
                     && read.getMinLogIndex() == 0
                     && !read.hasMaxAge()
@@ -251,8 +250,8 @@ final class Batcher {
 
     /** Returns, by position, the reply that each call's own method would have returned. */
     private static IntFunction<Message> partsOf(Message reply) {
-        if (reply instanceof ExecuteResponse) {
-            return ((ExecuteResponse) reply)::getResults;
+        if (reply instanceof ExecuteResponse response) {
+            return response::getResults;
         }
         BatchGetStockResponse stocks = (BatchGetStockResponse) reply;
         return i -> stocks.getStocks(i).toBuilder().setLogIndex(stocks.getLogIndex()).build();

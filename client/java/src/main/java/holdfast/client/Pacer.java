@@ -43,6 +43,6 @@ final class Pacer {
 
     /** Returns how long a new batch may wait. */
     long waitNs() {
-        return Math.max(MIN_WAIT_NS, Math.min(2 * delayNs, MAX_WAIT_NS));
+        return Math.clamp(2 * delayNs, MIN_WAIT_NS, MAX_WAIT_NS);
     }
 }

@@ -23,15 +23,8 @@ public final class Pages<T> implements Iterable<T> {
     private final String firstToken;
     private final Function<String, Page<T>> fetch;
 
-    private static final class Page<T> {
-        final Iterator<T> items;
-        final String nextToken; // null after the last page
-
-        Page(Iterator<T> items, String nextToken) {
-            this.items = items;
-            this.nextToken = nextToken;
-        }
-    }
+    /** {@code nextToken} is null after the last page. */
+    private record Page<T>(Iterator<T> items, String nextToken) {}
 
     /** {@code list} returns the page that has a given token. */
     <R extends Message> Pages(

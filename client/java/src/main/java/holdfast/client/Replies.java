@@ -20,17 +20,16 @@ final class Replies {
         if (reply == null) {
             return "the node returned OK without a reply";
         }
-        if (reply instanceof ExecuteResponse) {
+        if (reply instanceof ExecuteResponse response) {
             int asked = ((ExecuteRequest) request).getCommandsCount();
-            ExecuteResponse response = (ExecuteResponse) reply;
             if (response.getResultsCount() != asked) {
                 return "the reply has " + response.getResultsCount() + " results for " + asked + " commands";
             }
             return response.getResultsList().stream().allMatch(Replies::hasVerdict) ? null : "a result has no verdict";
         }
-        if (reply instanceof BatchGetStockResponse) {
+        if (reply instanceof BatchGetStockResponse response) {
             int asked = ((BatchGetStockRequest) request).getKeysCount();
-            List<GetStockResponse> stocks = ((BatchGetStockResponse) reply).getStocksList();
+            List<GetStockResponse> stocks = response.getStocksList();
             if (stocks.size() != asked) {
                 return "the reply has " + stocks.size() + " stock levels for " + asked + " keys";
             }
@@ -40,8 +39,8 @@ final class Replies {
     }
 
     private static boolean hasVerdict(Message reply) {
-        if (reply instanceof CommandResult) {
-            return ((CommandResult) reply).getVerdictValue() > 0;
+        if (reply instanceof CommandResult result) {
+            return result.getVerdictValue() > 0;
         }
         FieldDescriptor verdict = reply.getDescriptorForType().findFieldByName("verdict");
         return verdict == null || ((EnumValueDescriptor) reply.getField(verdict)).getNumber() > 0;

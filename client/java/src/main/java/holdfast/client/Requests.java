@@ -9,6 +9,7 @@ import holdfast.v1.ExecuteRequest;
 import holdfast.v1.GetReportRequest;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -19,8 +20,7 @@ import java.util.stream.Collectors;
  */
 final class Requests {
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final String LETTERS = "0123456789abcdef";
-    private static final int ID_LETTERS = 32; // 128 bits
+    private static final int ID_BYTES = 16; // 128 bits
 
     /** What a node takes, less the word that is added later. */
     static final int MOST_BYTES = (4 << 20) - 16;
@@ -34,8 +34,8 @@ final class Requests {
      * before, by a process that is gone: so the command says {@code resent}.
      */
     static <Q extends Message> Q identified(Q request) {
-        if (request instanceof ExecuteRequest && !((ExecuteRequest) request).getAtomic()) {
-            ExecuteRequest.Builder all = ((ExecuteRequest) request).toBuilder();
+        if (request instanceof ExecuteRequest execute && !execute.getAtomic()) {
+            ExecuteRequest.Builder all = execute.toBuilder();
             for (int i = 0; i < all.getCommandsCount(); i++) {
                 all.setCommands(i, identifiedMember(all.getCommands(i)));
             }
@@ -103,12 +103,8 @@ final class Requests {
     }
 
     private static String newId() {
-        byte[] random = new byte[ID_LETTERS / 2];
+        byte[] random = new byte[ID_BYTES];
         RANDOM.nextBytes(random);
-        StringBuilder id = new StringBuilder(ID_LETTERS);
-        for (byte each : random) {
-            id.append(LETTERS.charAt(each >> 4 & 15)).append(LETTERS.charAt(each & 15));
-        }
-        return id.toString();
+        return HexFormat.of().formatHex(random);
     }
 }

@@ -68,8 +68,7 @@ public final class Verdicts {
 
     /** Returns the part of a reply that decides its verdict. */
     private static Message cause(Message reply) {
-        if (reply instanceof CheckStockResponse) {
-            CheckStockResponse check = (CheckStockResponse) reply;
+        if (reply instanceof CheckStockResponse check) {
             boolean hasCause = !check.getAvailable() && check.getFailedLinesCount() > 0;
             return hasCause ? check.getFailedLines(0) : check;
         }
@@ -95,10 +94,10 @@ public final class Verdicts {
     }
 
     private static int numberOf(Message part) {
-        if (part instanceof FailedLine) {
-            return ((FailedLine) part).getReasonValue();
+        if (part instanceof FailedLine line) {
+            return line.getReasonValue();
         }
-        if (part instanceof CheckStockResponse && !((CheckStockResponse) part).getAvailable()) {
+        if (part instanceof CheckStockResponse check && !check.getAvailable()) {
             return Verdict.INSUFFICIENT_STOCK_VALUE;
         }
         FieldDescriptor field = verdictField(part);
@@ -108,8 +107,7 @@ public final class Verdicts {
     }
 
     private static String explanation(Message part) {
-        if (part instanceof FailedLine) {
-            FailedLine line = (FailedLine) part;
+        if (part instanceof FailedLine line) {
             return line.getSku()
                     + ": "
                     + line.getRequested()
@@ -117,6 +115,6 @@ public final class Verdicts {
                     + line.getAvailable()
                     + " available";
         }
-        return part instanceof CommandResult ? ((CommandResult) part).getMessage() : "";
+        return part instanceof CommandResult result ? result.getMessage() : "";
     }
 }

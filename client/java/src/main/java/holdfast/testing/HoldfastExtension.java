@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import java.util.Set;
 
 /**
- * A JUnit 5 extension that gives each test its own empty node. A test and its BeforeEach and
+ * A JUnit Jupiter extension that gives each test its own empty node. A test and its BeforeEach and
  * AfterEach methods may have parameters of the types {@link HoldfastClient}, {@link LedgerClient}
  * and {@link TestNode}. A test without any starts no node.
  */

@@ -2,9 +2,7 @@ package holdfast.testing;
 
 import holdfast.client.HoldfastClient;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * A cluster of one node with an empty ledger, on a free port. It works with any test framework; for
- * JUnit 5, see {@link HoldfastExtension}. The node cannot outlive the JVM.
+ * JUnit, see {@link HoldfastExtension}. The node cannot outlive the JVM.
  *
  * <p>The program is the one that the system property {@code holdfastd} or the environment variable
  * {@code HOLDFASTD} names, or else {@code holdfastd} from PATH.
@@ -103,13 +101,9 @@ public final class TestNode implements AutoCloseable {
 
     /** Returns null if the node ends first. */
     private static String readAddress(Process process) {
-        BufferedReader output =
-                new BufferedReader(
-                        new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        FutureTask<String> line = new FutureTask<>(output::readLine);
-        Thread reader = new Thread(line, "test-node-start");
-        reader.setDaemon(true);
-        reader.start();
+        FutureTask<String> line =
+                new FutureTask<>(process.inputReader(StandardCharsets.UTF_8)::readLine);
+        Thread.ofPlatform().name("test-node-start").daemon().start(line);
         try {
             return line.get(TIMEOUT_S, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {

@@ -181,17 +181,12 @@ public final class Driver {
     }
 
     private static String nameOf(HoldfastException.Reason reason) {
-        switch (reason) {
-            case UNREACHABLE:
-            case OVERLOADED:
-                return "notExecuted";
-            case OUTCOME_UNKNOWN:
-                return "unknown";
-            case OUT_OF_RANGE:
-                return "outOfRange";
-            default:
-                return reason.name().toLowerCase();
-        }
+        return switch (reason) {
+            case UNREACHABLE, OVERLOADED -> "notExecuted";
+            case OUTCOME_UNKNOWN -> "unknown";
+            case OUT_OF_RANGE -> "outOfRange";
+            default -> reason.name().toLowerCase();
+        };
     }
 
     private static JsonObject outcome(String name) {

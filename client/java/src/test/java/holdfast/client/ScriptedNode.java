@@ -32,7 +32,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /** A node that leaves each request unanswered until the test replies to it. */
 final class ScriptedNode implements AutoCloseable {
@@ -55,19 +54,19 @@ final class ScriptedNode implements AutoCloseable {
         }
 
         List<ReserveRequest> reserves() {
-            if (request instanceof ReserveRequest) {
-                return List.of((ReserveRequest) request);
+            if (request instanceof ReserveRequest reserve) {
+                return List.of(reserve);
             }
             List<Command> commands = ((ExecuteRequest) request).getCommandsList();
-            return commands.stream().map(Command::getReserve).collect(Collectors.toList());
+            return commands.stream().map(Command::getReserve).toList();
         }
 
         /** Replies with OK. Each result echoes its order id or SKU. */
         void answer() {
-            if (request instanceof ReserveRequest) {
-                reply(result((ReserveRequest) request));
-            } else if (request instanceof GetStockRequest) {
-                reply(stock(((GetStockRequest) request).getSku()));
+            if (request instanceof ReserveRequest reserve) {
+                reply(result(reserve));
+            } else if (request instanceof GetStockRequest read) {
+                reply(stock(read.getSku()));
             } else if (request instanceof ExecuteRequest) {
                 ExecuteResponse.Builder reply = ExecuteResponse.newBuilder();
                 reserves().forEach(each -> reply.addResults(result(each)));

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
-import java.util.stream.Collectors;
 
 // So that the package can be installed from a checkout in which the node is not built.
 @EnabledIfEnvironmentVariable(named = "HOLDFASTD", matches = ".+")
@@ -51,6 +50,6 @@ class HoldfastExtensionTest {
 
     @AfterAll
     static void noNodeIsLeft() {
-        assertEquals(List.of(), ProcessHandle.current().children().collect(Collectors.toList()));
+        assertEquals(List.of(), ProcessHandle.current().children().toList());
     }
 }
