@@ -78,7 +78,7 @@ def check_go(release: pathlib.Path) -> None:
     os.chdir("shop")
     run("tar", "-xf", only(release, "holdfast-go-*.tar.gz"))
     directives = re.findall(r"^```text\n(require .*?)^```", (SOURCES / "client/go/README.md").read_text(), re.S | re.M)
-    pathlib.Path("go.mod").write_text(f"module shop\ngo 1.19\n{directives[0]}")
+    pathlib.Path("go.mod").write_text(f"module shop\ngo 1.27\n{directives[0]}")
     save_sample("client/go/README.md", "shop_test.go")
     run("go", "mod", "tidy")
     print(run("go", "test", "-v", "-count=1", PATH=path))

@@ -107,11 +107,11 @@ def node_client():
             "--declaration",
             "--skipLibCheck",
             "--module",
-            "node16",
+            "node20",
             "--target",
-            "es2022",
+            "es2025",
         )
-        options += ("--lib", "es2022", "--types", "node", "--typeRoots", client / "node_modules" / "@types")
+        options += ("--lib", "es2025", "--types", "node", "--typeRoots", client / "node_modules" / "@types")
         run(client / "node_modules" / ".bin" / "tsc", *options, "node_types.mts", directory=place)
 
     return tools.compiled("node-driver", [*COMMON_INPUTS, *programs], build, str(client))

@@ -78,13 +78,13 @@ def java(place):
 
 
 def go(place):
-    programs, environment = install_runtime(place, "go-nocgo")
-    environment = {**environment, **tools.GO_ENVIRONMENT, "CGO_ENABLED": "0", "GOTOOLCHAIN": "local"}
-    environment.pop("GOROOT", None)
+    """Uses the Go on PATH, because conda-forge's may be older than the module requires."""
+    tools.require("go")
+    environment = {**os.environ, **tools.GO_ENVIRONMENT}
     sources = shutil.copytree(prepare.CLIENTS / "go", place / "sources")
 
     def command(*arguments):
-        return run(programs / "go", *arguments, directory=sources, env=environment)
+        return run("go", *arguments, directory=sources, env=environment)
 
     modules = ("google.golang.org/grpc", "google.golang.org/protobuf")
     command("get", *(f"{module}@latest" for module in modules))

@@ -33,8 +33,8 @@ CONFORMANCE = "connectrpc.com/conformance@v1.0.7"
 GO_PROGRAMS = {
     "connectconformance": "connectrpc.com/conformance/cmd/connectconformance@v1.0.7",
     "grpc-interop-client": "google.golang.org/grpc/interop/client@v1.86.0",
-    "protoc-gen-go": "google.golang.org/protobuf/cmd/protoc-gen-go@v1.33.0",
-    "protoc-gen-go-grpc": "google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.5.1",
+    "protoc-gen-go": "google.golang.org/protobuf/cmd/protoc-gen-go@v1.36.12",
+    "protoc-gen-go-grpc": "google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2",
     "h2spec": "github.com/summerwind/h2spec/cmd/h2spec@v2.2.1+incompatible",
 }
 # For every run of `go`. Without -modcacherw the cache is read-only, and the build directory cannot be removed.
@@ -172,7 +172,7 @@ def npm_with(*packages):
 def _maven_dependency(goal, *options, directory):
     require("mvn")
     with locked(MAVEN_REPOSITORY):
-        plugin = f"org.apache.maven.plugins:maven-dependency-plugin:3.8.1:{goal}"
+        plugin = f"org.apache.maven.plugins:maven-dependency-plugin:3.11.0:{goal}"
         _run("mvn", "--batch-mode", "--quiet", f"-Dmaven.repo.local={MAVEN_REPOSITORY}", plugin, *options, directory=directory)
 
 

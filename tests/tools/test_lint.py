@@ -29,7 +29,7 @@ class Lint(unittest.TestCase):
         for name in [".clang-format", ".clang-tidy", "ruff.toml", "tests/.clang-tidy"]:
             self.write(name, (SOURCES / name).read_text())
         self.write("tools/lint/exempt.txt", "")
-        self.write("go.mod", "module sample\n\ngo 1.19\n")
+        self.write("go.mod", "module sample\n\ngo 1.27\n")
         self.write("build/build.ninja", "build generated: phony\n")
         command = {"directory": str(self.root), "file": "tests/new.c", "command": "cc -c tests/new.c"}
         self.write("build/compile_commands.json", json.dumps([command]))
