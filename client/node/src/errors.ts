@@ -28,7 +28,7 @@ export function shareAcrossCopies(type: abstract new (...args: never[]) => Error
     configurable: true,
     writable: true,
     value(this: object, value: unknown): boolean {
-      return this === type ? mark in Object(value) : Function.prototype[Symbol.hasInstance].call(this, value);
+      return this === type ? mark in (Object(value) as object) : Function.prototype[Symbol.hasInstance].call(this, value);
     },
   });
 }

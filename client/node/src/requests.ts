@@ -2,7 +2,6 @@
  * requests.ts - what a program gives, as the message that leaves: checked for what a node can't see any more, given its identity, and encoded once.
  */
 import { randomBytes } from "node:crypto";
-import { types } from "node:util";
 import { HoldfastError, wordsOf } from "./errors";
 import { ExecuteRequest, LedgerDefinition } from "./generated/holdfast/v1/ledger";
 import { isContainer } from "./numbers";
@@ -123,7 +122,7 @@ const FREE_TEXT = new Set(["reason", "remark", "metadata"]);
 
 /** An object such as an ObjectId is sent as its text. A failure's text is not unique: two orders would share that id. */
 function refuseFailure(name: string, given: object, text: string): void {
-  const isError = given instanceof Error || types.isNativeError(given);
+  const isError = given instanceof Error || Error.isError(given);
   if (isError || ["undefined", "null", "NaN"].includes(text)) {
     throw new TypeError(`${name} must be a string, not ${isError ? "an error" : `an object whose text is "${text}"`}`);
   }

@@ -83,7 +83,7 @@ test("wrong options are refused with their names", () => {
     [{ token: "a", tokenFile: "b" }, /^token and tokenFile/],
     [{ tokenFile: file("none") }, /^tokenFile: ENOENT/],
     [{ tls: { caFile: file("none") } }, /^tls: ENOENT/],
-    [{ tls: { keyFile: import.meta.filename ?? "/dev/null" } }, /^tls: /],
+    [{ tls: { keyFile: import.meta.filename } }, /^tls: /],
   ]) {
     assert.throws(() => new Client(options), { name: "HoldfastError", kind: "invalid", message: words });
   }
