@@ -48,12 +48,10 @@ export async function presentToken(nodes: Pick<Nodes, "token">, timeoutMs: numbe
   if (token === undefined || typeof token === "string") {
     return token;
   }
-  let giveUp = (): void => undefined;
-  const late = new Promise<never>((_, reject) => {
-    giveUp = () => {
-      reject(new Error("timed out"));
-    };
-  });
+  const { promise: late, reject } = Promise.withResolvers<never>();
+  const giveUp = (): void => {
+    reject(new Error("timed out"));
+  };
   const timer = setTimeout(giveUp, signal.aborted ? 0 : timeoutMs);
   signal.addEventListener("abort", giveUp);
   try {
