@@ -73,7 +73,7 @@ function load<T>(option: string, paths: readonly (string | undefined)[], make: (
 /** Returns the credentials of a channel to "host:port". */
 export type Security = (address: string) => ChannelCredentials;
 
-/** Some versions of Node.js, such as Debian 13's, mistake an IPv6 address for a name and refuse every certificate. */
+/** Some versions of Node.js, such as 26.5, mistake an IPv6 address for a name and refuse every certificate. */
 function checkIp(ip: string, peer: PeerCertificate): Error | undefined {
   const mismatch = checkServerIdentity(ip, peer);
   if (mismatch === undefined || isIP(ip) !== 6 || !Buffer.isBuffer(peer.raw)) {

@@ -17,7 +17,7 @@ function instance(fields) {
   return new Instance();
 }
 
-/** A Temporal.Duration, or its shape if the runtime has none. */
+/** A Temporal.Duration, or its shape if Node.js was built without Temporal, as conda-forge's is. */
 function duration(parts) {
   const zeros = Object.fromEntries([...UNITS, "seconds"].map((unit) => [unit, 0]));
   const standIn = instance({ ...zeros, ...parts, sign: 1, blank: false });
