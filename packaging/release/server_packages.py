@@ -60,6 +60,7 @@ def write_npm_package(output: Path, tree: Path) -> None:
         "private": True,
         "main": "index.cjs",
         "bin": {program: f"bin/{program}" for program in PROGRAMS},
+        "engines": {"node": ">=26"},
         "os": ["linux"],
         "cpu": [architecture],
         "libc": ["glibc"],
