@@ -8,11 +8,15 @@ import { test } from "node:test";
 
 // The instrumentation hooks into require, and must be there before gRPC is loaded.
 const require = createRequire(import.meta.url);
-const { context, propagation } = require("@opentelemetry/api");
-const { NodeTracerProvider } = require("@opentelemetry/sdk-trace-node");
+const { context, propagation, trace } = require("@opentelemetry/api");
+const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
+const { W3CTraceContextPropagator } = require("@opentelemetry/core");
+const { TracerProvider } = require("@opentelemetry/sdk-trace");
 const { GrpcInstrumentation } = require("@opentelemetry/instrumentation-grpc");
-const provider = new NodeTracerProvider();
-provider.register();
+const provider = new TracerProvider();
+trace.setGlobalTracerProvider(provider);
+context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
+propagation.setGlobalPropagator(new W3CTraceContextPropagator());
 const instrumentation = new GrpcInstrumentation();
 const { InterceptingCall, Server, ServerCredentials, status } = require("@grpc/grpc-js");
 const { Client, CommandResult, DeductRequest, WatchEvent } = require("@holdfast/client");

@@ -23,8 +23,15 @@ import tools  # noqa: E402
 
 PACKAGE = SOURCES / "client" / "node"
 MADE = ("node_modules", "dist", "generated", "*.tgz")
-# What the example and the tracing test use. These releases support Node.js 18.
-OTHERS = ("express@5.1.0", "@opentelemetry/api@1.9.0", "@opentelemetry/sdk-trace-node@2.2.0", "@opentelemetry/instrumentation-grpc@0.208.0")
+# What the example and the tracing test use.
+OTHERS = (
+    "express@5.3.0",
+    "@opentelemetry/api@1.10.0",
+    "@opentelemetry/context-async-hooks@3.2.0",
+    "@opentelemetry/core@3.2.0",
+    "@opentelemetry/instrumentation-grpc@0.303.0",
+    "@opentelemetry/sdk-trace@3.2.0",
+)
 ESBUILD = "esbuild@0.28.2"
 
 checkout = None  # a copy of the sources, in which the package is built
@@ -75,7 +82,7 @@ def with_others(directory):
 
 def check_types(directory, *files):
     tools_of = checkout / "node_modules"
-    options = ("--strict", "--noEmit", "--declaration", "--skipLibCheck", "--module", "node16", "--target", "es2022", "--lib", "es2022")
+    options = ("--strict", "--noEmit", "--declaration", "--skipLibCheck", "--module", "node20", "--target", "es2025", "--lib", "es2025")
     options += ("--types", "node", "--typeRoots", tools_of / "@types")
     run(tools_of / ".bin" / "tsc", *options, *files, directory=directory)
 

@@ -13,7 +13,7 @@ sys.path.insert(0, str(SOURCES / "tests" / "interop"))
 import tools  # noqa: E402
 
 CLIENT = pathlib.Path(__file__).resolve().with_name("connect_client.mjs")
-PACKAGES = ("@bufbuild/protobuf@2.17.0", "@bufbuild/protoc-gen-es@2.13.0", "@connectrpc/connect@2.1.2", "@connectrpc/connect-node@2.1.2")
+PACKAGES = ("@bufbuild/protobuf@2.17.0", "@bufbuild/protoc-gen-es@2.17.0", "@connectrpc/connect@2.4.2", "@connectrpc/connect-node@2.4.2")
 
 
 def install():
