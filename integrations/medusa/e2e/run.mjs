@@ -2,7 +2,6 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { Api } from "./api.mjs";
 import { CASES, GATES, LEDGER_CASES } from "./cases.mjs";
@@ -32,7 +31,7 @@ if (positionals.length !== 1 || options.mode?.some((mode) => !MODES.includes(mod
 }
 const work = resolve(positionals[0]);
 const shop = join(work, "shop");
-const sources = fileURLToPath(new URL("shop", import.meta.url));
+const sources = join(import.meta.dirname, "shop");
 
 /** Installs and builds the shop as the guide says, so npm checks the module's peer dependencies. */
 async function install(release) {
