@@ -13,7 +13,7 @@ import browser
 
 import tools
 
-AXE = "axe-core@4.10.3"
+AXE = "axe-core@4.14.2"
 MAX_TAB_STOPS = 300
 SCANNER_GAP_SECONDS = 0.008
 TYPING_GAP_SECONDS = 0.12
