@@ -25,8 +25,21 @@ MAX_AGE = 0.05
 READ = {"sku": "TEA", "maxAge": f"{MAX_AGE:.3f}s"}
 
 
+def released_go_driver():
+    """The release's own tests also generate its code again, which a later Go formats differently."""
+    package = released.sources() / "client" / "go"
+
+    def build(place):
+        command = ["go", "build", "-buildvcs=false", "-o", place, "./internal/driver"]
+        subprocess.run(command, cwd=package, env={**os.environ, **tools.GO_ENVIRONMENT}, check=True)
+
+    return [tools.cached(f"go-client-{released.PREVIOUS}", build) / "driver"]
+
+
 def released_driver(client):
     """The release's own tests compile its package and its driver."""
+    if client == "Go":
+        return released_go_driver()
     released.built("tests/clients/libholdfast-driver")
     released.built("tests/integration/stubs.stamp")
     code = f"import json, test_smoke; print(json.dumps(test_smoke.{client}().driver_command(), default=str))"
@@ -51,10 +64,10 @@ class NewCluster(harness.TestCase):
                 self.check_out(released_driver(client))
 
     def test_a_released_c_program_with_the_new_library(self):
-        library = harness.BUILD / "client"
-        command = ["env", f"LD_LIBRARY_PATH={library}", *released_driver("C")]
+        library = harness.BUILD / "client" / "libholdfast.so.0"
+        command = ["env", f"LD_PRELOAD={library}", *released_driver("C")]  # an RPATH would override LD_LIBRARY_PATH
         loaded = subprocess.check_output([*command[:2], "ldd", command[2]], text=True)
-        self.assertIn(f"libholdfast.so.0 => {library}/libholdfast.so.0 ", loaded)
+        self.assertEqual([line.split()[0] for line in loaded.splitlines() if "libholdfast" in line], [str(library)])
         self.check_out(command)
 
 
