@@ -132,10 +132,9 @@ class Release(harness.TestCase):
 
     def test_the_wheel_installs(self):
         environment = WORK.new("venv")
-        run(sys.executable, "-m", "venv", "--without-pip", environment)
-        (pip,) = pathlib.Path("/usr/share/python-wheels").glob("pip-*.whl")
+        run("python3.15", "-m", "venv", environment)
         python = environment / "bin/python"
-        run(python, pip / "pip", "install", "--isolated", "--no-index", self.file("holdfast_server-*.whl"))
+        run(python, "-m", "pip", "install", "--isolated", "--no-index", self.file("holdfast_server-*.whl"))
         self.assertEqual(run(environment / "bin/holdfast", "--version").strip(), f"holdfast {self.version}")
         path = run(python, "-c", "import holdfast_server; print(holdfast_server.program())").strip()
         self.assert_programs_run(pathlib.Path(path).parent)
