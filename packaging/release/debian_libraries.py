@@ -31,7 +31,10 @@ def library_packages() -> dict[str, str]:
 def package_of(library: Path) -> str:
     package = library_packages().get(str(library.resolve()).removeprefix("/usr"))
     if package is None:
-        raise ReleaseError(f"{library} is not from a Debian package, so its license is unknown.")
+        raise ReleaseError(
+            f"{library} is not from a Debian package, so its license is unknown. Build the release on an unmodified"
+            " Debian, for example with: tests/packages/fresh-clone 12 -- release"
+        )
     return package
 
 
