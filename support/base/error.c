@@ -48,13 +48,12 @@ bool error_refuse(struct error *error, enum error_kind kind, const char *format,
 bool error_wrap(struct error *error, const char *format, ...)
 {
     struct error inner = *error;
+    char context[sizeof error->text];
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(error->text, sizeof error->text, format, arguments);
+    vsnprintf(context, sizeof context, format, arguments);
     va_end(arguments);
-    size_t len = strlen(error->text);
-    snprintf(error->text + len, sizeof error->text - len, ": %s", inner.text);
-    return sanitize_text(error);
+    return error_refuse(error, inner.kind, "%s: %s", context, inner.text);
 }
 
 const char *error_disk_advice(int code)
