@@ -30,7 +30,6 @@ readonly CONDA_PACKAGES=(
     libzip=1
     lz4-c=1.10
     meson=1.12
-    mold
     ninja
     openssl=3
     patchelf
