@@ -200,7 +200,7 @@ class Story:
         """In a shop that deducts at payment, the ledger cannot tell staff's partial sale from a shipment."""
         held = self.in_ledger(order)
         is_rest_released = held.HasField("confirmed_at") and any(each.released for each in held.lines)
-        return not self.shop.deducts_at_dispatch and self.shop.status(order) == REVIEW and is_rest_released
+        return not self.shop.deducts_at_dispatch and is_rest_released
 
     def end_review(self, order):
         """Staff follow "End a review" in the guide. Returns the status that the order should then have."""
@@ -214,7 +214,8 @@ class Story:
         if not self.sent[order]:
             self.seen["review: cancel"] += 1
             self.shop.cancel(order)
-            if self.is_kept_as_partly_shipped(order):  # its units have not left, so staff return them
+            if self.shop.status(order) == REVIEW and self.is_kept_as_partly_shipped(order):
+                # Its units have not left, so staff return them.
                 assert self.send("ReturnOrder", order_id=order, all=True).verdict == pb.OK
                 self.shop.cancel(order)
             return REFUND if order in self.events else CLOSED
@@ -393,7 +394,11 @@ class Story:
             self.seen["refunded difference"] += len(due)
             if status != SHIPPED:
                 self.send("Release", order_id=order)  # staff may have confirmed it and sold a part
-                assert self.send("Cancel", order_id=order).verdict == pb.OK
+                result = self.send("Cancel", order_id=order)
+                if result.verdict == pb.ORDER_CONFLICT and self.is_kept_as_partly_shipped(order):
+                    self.seen["returned after a partial sale"] += 1
+                    result = self.send("ReturnOrder", order_id=order, all=True)
+                assert result.verdict == pb.OK, (order, result)
         for sku, units in self.shelves.items():
             stock = self.ledger.call("GetStock", get_stock(sku)).stock
             self.require((stock.on_hand, stock.reserved) == (units, 0), "the ledger differs from the shelf", sku)

@@ -59,6 +59,12 @@ class Shops(Case):
     def test_the_go_shop(self):
         self.check(GoShop)
 
+    def test_an_unpaid_order_that_staff_confirm_and_sell_in_part(self):
+        story = self.new_story(GoShop)
+        story.play(160042733)
+        self.assertEqual(dict(story.violations), {})
+        self.assertEqual(story.seen["returned after a partial sale"], 1)
+
 
 class Bugs(Case):
     def check(self, broken_properties, shop, *arguments):
