@@ -65,7 +65,7 @@ class Checkout(harness.TestCase):
         run = subprocess.run(command, capture_output=True, text=True, check=False)
         self.assertEqual(run.returncode, 0, run.stderr)
         ratios = re.findall(r"^ratio: .* ([\d.]+)$", run.stdout, re.MULTILINE)
-        self.assertEqual([float(ratio) > 0 for ratio in ratios], [True] * 21, run.stdout)
+        self.assertEqual([float(ratio) > 0 for ratio in ratios], [True] * 22, run.stdout)
         self.assertIn("warning: not the standard run", run.stdout)
 
     def test_the_page_benchmark_yields_its_ratios(self) -> None:
