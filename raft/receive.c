@@ -242,6 +242,7 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
         }
         if (reply->append_entries_result.rejected > 0) {
             peer->sent.is_rejected = true;
+            peer->sent.rejected_ms = peer->echoed_ms;
         } else if (reply->append_entries_result.last_log_index > context.match_index) {
             peer->sent.is_rejected = false;
         }

@@ -21,8 +21,9 @@ enum sent_range_choice sent_range_choose(const struct sent_range *range, uint64_
         return prev_index > match_index ? SEND_NONE : SEND_ALL;
     }
     /* On a fast link, a rejection and the probe after it echo the range's own millisecond. */
-    uint64_t arrived_ms = range->sent_ms + (range->is_rejected ? 0 : 1);
-    bool is_in_transit = echoed_ms < arrived_ms || PLANTED(LOST_FRAME_NOT_REPEATED);
+    bool is_lost = range->is_rejected && range->rejected_ms >= range->sent_ms;
+    bool is_in_transit =
+        (echoed_ms <= range->sent_ms && !is_lost) || PLANTED(LOST_FRAME_NOT_REPEATED);
     if (!is_in_transit || PLANTED(REPEATED_IN_TRANSIT)) {
         return SEND_ALL;
     }

@@ -30,6 +30,7 @@ struct sent_range {
      * This is cleared when the match index advances, because the rejection may have been for an
      * append that preceded the range. If entries were lost, another rejection follows. */
     bool is_rejected;
+    uint64_t rejected_ms; /* the time that the last rejection echoed */
 };
 
 /* The entries of an append that are worth sending. */

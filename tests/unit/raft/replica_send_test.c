@@ -208,6 +208,24 @@ static void a_rejection_of_the_last_append_lets_it_be_repeated(void **state)
     fixture_free(fixture);
 }
 
+/* A follower with a slow disk echoes the first frames before it can acknowledge them. */
+static void an_earlier_rejection_does_not_repeat_entries_in_transit(void **state)
+{
+    (void)state;
+    struct fixture *fixture = with_backlog(1);
+    assert_int_equal(take_sent(fixture), WINDOW);
+    heartbeat(fixture);
+    uint64_t probed_ms = fixture->now_ms;
+    heartbeat(fixture);
+    reply(fixture, fixture_append_success(TERM, 1), probed_ms);
+    assert_int_equal(take_sent(fixture), WINDOW);
+    reply(fixture, fixture_append_rejection(TERM, BACKLOG, 1), probed_ms);
+    reply(fixture, fixture_append_success(TERM, 1), fixture->now_ms);
+    heartbeat(fixture);
+    assert_int_equal(take_sent(fixture), 0);
+    fixture_free(fixture);
+}
+
 /* ---- a distant follower, under steady traffic ---- */
 
 #define STEP_MS  5
@@ -317,6 +335,7 @@ int main(void)
         cmocka_unit_test(a_new_entry_does_not_wait_for_those_in_transit),
         cmocka_unit_test(new_entries_do_not_postpone_the_repeat_of_a_lost_one),
         cmocka_unit_test(a_rejection_of_the_last_append_lets_it_be_repeated),
+        cmocka_unit_test(an_earlier_rejection_does_not_repeat_entries_in_transit),
         cmocka_unit_test(a_distant_follower_regains_its_lag_after_a_restart),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
