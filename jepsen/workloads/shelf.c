@@ -84,7 +84,7 @@ struct task {
     hf_line line;
     bool is_scarce; /* the line's SKU is often oversold */
     hf_v1_condition condition;
-    int64_t started_ms; /* the time given in the task's MarkStock or complete feed */
+    int64_t started_ms; /* the time of the task's MarkStock, complete feed or split order */
     bool is_unanswered; /* true if `request` must be sent again */
     enum stage next;    /* the stage to enter if `request` succeeds */
     hf_request request;
@@ -364,11 +364,14 @@ static void continue_split(struct shelf *shelf, struct task *task, struct random
         request->command.warehouse = sources[0];
         request->command.quantity = draw_below(random, 10);
         request->net_of_confirmed = true;
+        /* The checker needs the order's report to be dated before this undated observation, even if
+         * an outage delays that report by more than LAG_MS. */
+        task->started_ms = next_report_time(shelf);
         break;
     default: /* SPLIT_OBSERVED */
         request = prepare(task, draw_permille(random, 500) ? HF_DEDUCT : HF_RELEASE, SPLIT_CLOSED);
         if (request->command.kind == HF_DEDUCT || draw_permille(random, 700)) {
-            request->occurred_at_ms = next_report_time(shelf);
+            request->occurred_at_ms = task->started_ms;
         }
         break;
     }
