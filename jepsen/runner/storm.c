@@ -7,8 +7,8 @@
  * active fault. When the time is up, it stops all faults that are still active.
  *
  * A slow act delays all later ones, and storms that would then begin after the end of the run
- * are skipped. A fault that has begun keeps its planned length, so that a busy machine does not
- * make the fault too short to matter.
+ * are skipped, except for the first. A fault that has begun keeps its planned length, so that a
+ * busy machine does not make the fault too short to matter.
  *
  * Each fault has its own random generator. It is copied into storm->context before each call of
  * the nemesis, and copied back after `start` and `tick`.
@@ -292,15 +292,17 @@ enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, i
 {
     int64_t began_ms = clock_now_ms();
     int64_t total_delay_ms = 0;
+    bool has_started_fault = false;
     struct error stop_error;
     enum storm_end end = STORM_OVER;
     for (uint32_t i = 0; end == STORM_OVER && i < schedule->count; i++) {
         const struct act *act = &schedule->acts[i];
         int64_t due_ms = act->at_ms + total_delay_ms;
-        /* After the end of the run, continue only to finish a storm that has begun. */
-        if (due_ms > time_ms && storm->active_count == 0) {
+        /* After the end of the run, continue only with the first storm, or one that has begun. */
+        if (due_ms > time_ms && has_started_fault && storm->active_count == 0) {
             break;
         }
+        has_started_fault = has_started_fault || act->kind == ACT_START;
         end = wait_until(storm, began_ms + due_ms, error);
         if (end == STORM_OVER) {
             end = perform(storm, act, error);
