@@ -108,7 +108,8 @@ class DuringFailover(http_callers.TestCase):
     route = "gateway"
 
     def setUp(self):
-        self.open_route(3)
+        # The failover must end within the gateway's deadline of 10 s, which does not grow on a busy machine.
+        self.open_route(3, election_timeout_ms=min(1000, 2500 / harness.ELECTION_FACTOR / harness.crowding()))
         self.set_stock("1", 10)
         self.assertEqual(self.call(self.api.reserve("paid", "1")), 200)
         self.leader.pause()
