@@ -6,15 +6,12 @@
 
 #include <time.h>
 
+#include "fake.h"
 #include "interrupt.h"
 #include "storm.h"
 
 #define RUN_MS   20000
 #define FAULT_MS 4000
-
-#define FAKE(type, name, ...)                                                                      \
-    type fake_##name(__VA_ARGS__) __asm__("__wrap_" #name);                                        \
-    type fake_##name(__VA_ARGS__)
 
 static struct timeline {
     int64_t now_ms;

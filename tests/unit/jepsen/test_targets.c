@@ -6,16 +6,13 @@
 
 #include <string.h>
 
+#include "fake.h"
 #include "nemesis.h"
 
 #define SEEDS        200
 #define MAX_NODES    7
 #define CLIENT_HOSTS 4
 #define HOSTS        (MAX_NODES + CLIENT_HOSTS)
-
-#define FAKE(type, name, ...)                                                                      \
-    type fake_##name(__VA_ARGS__) __asm__("__wrap_" #name);                                        \
-    type fake_##name(__VA_ARGS__)
 
 static struct testbed {
     uint32_t node_count;
