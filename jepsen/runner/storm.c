@@ -7,8 +7,8 @@
  * active fault. When the time is up, it stops all faults that are still active.
  *
  * A slow act delays all later ones, and storms that would then begin after the end of the run
- * are skipped, except for the first. A fault that has begun keeps its planned length, so that a
- * busy machine does not make the fault too short to matter.
+ * are skipped. The first fault always runs. A fault that has begun keeps its planned length, so
+ * that a busy machine does not make the fault too short to matter.
  *
  * Each fault has its own random generator. It is copied into storm->context before each call of
  * the nemesis, and copied back after `start` and `tick`.
@@ -298,7 +298,7 @@ enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, i
     for (uint32_t i = 0; end == STORM_OVER && i < schedule->count; i++) {
         const struct act *act = &schedule->acts[i];
         int64_t due_ms = act->at_ms + total_delay_ms;
-        /* After the end of the run, continue only with the first storm, or one that has begun. */
+        /* After the end of the run, continue only with the first fault, or an active storm. */
         if (due_ms > time_ms && has_started_fault && storm->active_count == 0) {
             break;
         }
