@@ -20,9 +20,9 @@ import unittest
 
 import harness
 
-PREVIOUS = "fbc6426b18a35fdce860587a3b8350d5b95f20e2"
-VERSION = "0.8.1"
-LEDGER_VERSION = 6
+PREVIOUS = "88517a2c0fba03fc6dcc6e180584de6be3e6eaba"
+VERSION = "0.9.0"
+LEDGER_VERSION = 7
 
 CACHE = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.SOURCES / "build" / "deps" / "released").resolve()
 DIRECTORY = CACHE / PREVIOUS[:7]
