@@ -31,8 +31,7 @@ Declaration = tuple[str, str, str]  # name, type, comment
 GRANT_CHANNELS: Declaration = (
     "grant_channels",
     "const char *const *",
-    'SetUser: NULL, or for each grant the sales channel to which it is limited, and NULL or "" for none. Requires '
-    "ledger version 5.",
+    'SetUser: NULL, or for each grant the sales channel to which it is limited, and NULL or "" for none.',
 )
 # A member of hf_request gets the comment of its first command, unless it is listed here.
 REQUEST_COMMENTS = {"lots": "the lots of the command's units. ledger.proto describes their effect on each command."}

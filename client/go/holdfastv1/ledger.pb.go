@@ -8,11 +8,11 @@
 //    gRPC library or a proxy, and the command may have been executed. Retrying with the same order id or request id is
 //    always safe.
 //  - A call without a deadline never times out.
-//  - request_id is the idempotency key. Retries use the same request_id and requested_at. Every new request needs a
-//    new id, even for the same order; reusing one for a different command returns IDEMPOTENCY_MISMATCH. The ledger does
-//    not compare actor, remark, trace_id, `resent`, requested_at, the ttl of a Reserve or the order of the lines: a
-//    retry that changes them gets the original verdict. From ledger version 4, different authenticated users may use
-//    the same id for different commands (see docs/operating/security.md).
+//  - request_id is the idempotency key. Retries use the same request_id and requested_at. Every new request needs a new
+//    id, even for the same order; reusing one for a different command returns IDEMPOTENCY_MISMATCH. The ledger does not
+//    compare actor, remark, trace_id, `resent`, requested_at, the ttl of a Reserve or the order of the lines: a retry
+//    that changes them gets the original verdict. Different authenticated users may use the same id for different
+//    commands (see docs/operating/security.md).
 //  - Reserve, and Deduct and Release without lines, are idempotent by order id, so their request_id is optional. A
 //    refused request does not use up its order id.
 //  - A refusal is final if the request has an id and every retry sets `resent`. Otherwise a delayed first attempt may
@@ -496,9 +496,9 @@ const (
 	Grant_SELL             Grant_Role = 2 // order commands
 	Grant_STOCK            Grant_Role = 3 // stock levels, warehouses, transfers, counts
 	Grant_ADMIN            Grant_Role = 4 // everything; cannot have sku_prefix or warehouse
-	Grant_BACKUP           Grant_Role = 5 // backups and archiving only; cannot have sku_prefix or warehouse. Needs ledger version 4
-	Grant_RECORD           Grant_Role = 6 // SELL, and `force` on order commands. Needs ledger version 5
-	Grant_AVAILABILITY     Grant_Role = 7 // only GetAvailability and Identify. Needs ledger version 6
+	Grant_BACKUP           Grant_Role = 5 // backups and archiving only; cannot have sku_prefix or warehouse
+	Grant_RECORD           Grant_Role = 6 // SELL, and `force` on order commands
+	Grant_AVAILABILITY     Grant_Role = 7 // only GetAvailability and Identify
 )
 
 // Enum value maps for Grant_Role.
@@ -557,7 +557,7 @@ type ReserveRequest_Mode int32
 const (
 	ReserveRequest_WHOLE     ReserveRequest_Mode = 0 // the lines are the complete order
 	ReserveRequest_ADD_LINES ReserveRequest_Mode = 1 // adds new lines to the order; identical lines are replayed
-	// Replaces the held lines atomically; sold units are kept. Requires request_id and ledger version 2.
+	// Replaces the held lines atomically; sold units are kept. Requires request_id.
 	ReserveRequest_SET_LINES ReserveRequest_Mode = 2
 )
 
@@ -1145,8 +1145,8 @@ func (x *PurchaseLimit) GetSku() string {
 	return ""
 }
 
-// The lot of some of a command's units. It must belong to exactly one line. A command names at most 1,000 lots, and
-// 256 for one line. Requires ledger version 5.
+// The lot of some of a command's units. It must belong to exactly one line. A command names at most 1,000 lots, and 256
+// for one line.
 type NamedLot struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Lot   string                 `protobuf:"bytes,1,opt,name=lot,proto3" json:"lot,omitempty"` // 1 to 64 bytes; unique within its SKU
@@ -1777,7 +1777,7 @@ type Order struct {
 	Actor          string                 `protobuf:"bytes,7,opt,name=actor,proto3" json:"actor,omitempty"`
 	Reason         string                 `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
 	ConfirmedAt    *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=confirmed_at,json=confirmedAt,proto3" json:"confirmed_at,omitempty"` // absent unless the order was confirmed
-	ReplacedBy     string                 `protobuf:"bytes,11,opt,name=replaced_by,json=replacedBy,proto3" json:"replaced_by,omitempty"`    // the order that named this one in `replaces`, from ledger version 4 on
+	ReplacedBy     string                 `protobuf:"bytes,11,opt,name=replaced_by,json=replacedBy,proto3" json:"replaced_by,omitempty"`    // the order that named this one in `replaces`
 	Channel        string                 `protobuf:"bytes,12,opt,name=channel,proto3" json:"channel,omitempty"`
 	PurchaseLimits []*PurchaseLimit       `protobuf:"bytes,13,rep,name=purchase_limits,json=purchaseLimits,proto3" json:"purchase_limits,omitempty"`
 	unknownFields  protoimpl.UnknownFields
@@ -2003,9 +2003,9 @@ type CommandResult struct {
 	// With `allow_backorder`, SET_LINES or Confirm: the backordered units. Omitted like placed_lines.
 	BackorderedLines []*Line     `protobuf:"bytes,12,rep,name=backordered_lines,json=backorderedLines,proto3" json:"backordered_lines,omitempty"`
 	Adjustment       uint64      `protobuf:"varint,14,opt,name=adjustment,proto3" json:"adjustment,omitempty"` // the adjustment number, if approval was required
-	Correction       int64       `protobuf:"varint,20,opt,name=correction,proto3" json:"correction,omitempty"` // SetStock, from ledger version 4 on: the change of on_hand; 0 in a replay
+	Correction       int64       `protobuf:"varint,20,opt,name=correction,proto3" json:"correction,omitempty"` // SetStock: the change of on_hand; 0 in a replay
 	Undo             *UndoTotals `protobuf:"bytes,21,opt,name=undo,proto3" json:"undo,omitempty"`              // UndoImport: the progress
-	// UndoImport, from ledger version 5 on: each stock level whose on_hand changed, with the signed change
+	// UndoImport: each stock level whose on_hand changed, with the signed change
 	CorrectedLines []*Line `protobuf:"bytes,22,rep,name=corrected_lines,json=correctedLines,proto3" json:"corrected_lines,omitempty"`
 	NextSku        string  `protobuf:"bytes,23,opt,name=next_sku,json=nextSku,proto3" json:"next_sku,omitempty"` // UndoImport with dry_run: the stock level at which to continue
 	NextWarehouse  uint32  `protobuf:"varint,24,opt,name=next_warehouse,json=nextWarehouse,proto3" json:"next_warehouse,omitempty"`
@@ -2014,8 +2014,8 @@ type CommandResult struct {
 	// The lots that the command moved, corrected or pinned. Empty in a replay, cut off after 256 KiB, and omitted after the
 	// first 2 MiB of a batch reply. GetOrder, GetTransfer and the history have them all.
 	Lots []*LotUnits `protobuf:"bytes,26,rep,name=lots,proto3" json:"lots,omitempty"`
-	// Reserve and DeductNow with OK, from ledger version 6 on: the keys of the request's purchase limits that cover a
-	// line but have ended. They restrict nothing. During a sale, this means that `until` is wrong.
+	// Reserve and DeductNow with OK: the keys of the request's purchase limits that cover a line but have ended. They
+	// restrict nothing. During a sale, this means that `until` is wrong.
 	EndedLimits   []string `protobuf:"bytes,27,rep,name=ended_limits,json=endedLimits,proto3" json:"ended_limits,omitempty"`
 	Revived       bool     `protobuf:"varint,28,opt,name=revived,proto3" json:"revived,omitempty"` // SetStock: the stock level was retired, and is on sale again; false in a replay
 	unknownFields protoimpl.UnknownFields
@@ -2217,12 +2217,12 @@ type SetStockRequest struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Sku       string                 `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`
 	Warehouse uint32                 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`         // 0 or absent: 1
-	OnHand    int64                  `protobuf:"varint,3,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"` // 0 to 2^53-1; from ledger version 5 on, a net quantity may be negative
+	OnHand    int64                  `protobuf:"varint,3,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"` // 0 to 2^53-1; a net quantity may be negative
 	// Types that are valid to be assigned to Expected:
 	//
 	//	*SetStockRequest_ExpectedVersion
 	Expected    isSetStockRequest_Expected `protobuf_oneof:"expected"`
-	Force       bool                       `protobuf:"varint,5,opt,name=force,proto3" json:"force,omitempty"`                                // allow on_hand below `reserved`; requires ledger version 2
+	Force       bool                       `protobuf:"varint,5,opt,name=force,proto3" json:"force,omitempty"`                                // allow on_hand below `reserved`
 	RequestId   string                     `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`       // idempotency key: new for each request, the same for its retries
 	RequestedAt *timestamppb.Timestamp     `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"` // the time of the first attempt
 	Actor       string                     `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`                                // who makes the change; stored in the history, like the next three
@@ -2231,16 +2231,14 @@ type SetStockRequest struct {
 	TraceId     string                     `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`             // your trace id
 	Resent      bool                       `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`                             // this may be a retry
 	// When on_hand was observed. Movements that occurred later are added to it, whenever they are booked. It is recorded
-	// even if orders hold more, and refused with COUNT_STALE if there is a newer observation. Default: now. This field
-	// and the next three require ledger version 4.
+	// even if orders hold more, and refused with COUNT_STALE if there is a newer observation. Default: now.
 	AsOf            *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=as_of,json=asOf,proto3" json:"as_of,omitempty"`
 	NetOfConfirmed  bool                   `protobuf:"varint,21,opt,name=net_of_confirmed,json=netOfConfirmed,proto3" json:"net_of_confirmed,omitempty"`    // on_hand leaves out the units of confirmed orders
 	NetOfUnsellable bool                   `protobuf:"varint,22,opt,name=net_of_unsellable,json=netOfUnsellable,proto3" json:"net_of_unsellable,omitempty"` // on_hand leaves out damaged, inspection and blocked units
 	// Groups commands for UndoImport. Together with as_of it makes this a feed row, which does not revive a retired SKU,
 	// and supersedes only older feed rows if it makes no correction. Use a new id for each import.
 	ImportId string `protobuf:"bytes,23,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"`
-	// With net_of_confirmed: the sender knew only the orders that were confirmed by this time. Default: as_of. This field
-	// and the next three require ledger version 5.
+	// With net_of_confirmed: the sender knew only the orders that were confirmed by this time. Default: as_of.
 	OrdersUntil      *timestamppb.Timestamp `protobuf:"bytes,24,opt,name=orders_until,json=ordersUntil,proto3" json:"orders_until,omitempty"`
 	NetOfBackordered bool                   `protobuf:"varint,25,opt,name=net_of_backordered,json=netOfBackordered,proto3" json:"net_of_backordered,omitempty"` // like net_of_confirmed, and on_hand also leaves out confirmed backorders
 	// The damaged and inspection units at as_of. If one is omitted, the observation does not state it.
@@ -2254,13 +2252,12 @@ type SetStockRequest struct {
 	//	*SetStockRequest_Inspection
 	StatedInspection isSetStockRequest_StatedInspection `protobuf_oneof:"stated_inspection"`
 	// A JSON object of at most 255 bytes, stored in each history row of the command. Retries are not compared by it.
-	// Requires ledger version 5.
 	Metadata string `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"`
 	// Makes this an observation by lot. The rest of on_hand is unassigned. An omitted lot becomes 0, but an omitted
 	// blocked lot keeps its units: they are taken from that rest, and any others are added to on_hand. Excludes net
 	// figures. Without lots, only `unassigned` changes.
 	Lots  []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`
-	ByLot bool        `protobuf:"varint,42,opt,name=by_lot,json=byLot,proto3" json:"by_lot,omitempty"` // an observation by lot even if `lots` is empty; requires ledger version 5
+	ByLot bool        `protobuf:"varint,42,opt,name=by_lot,json=byLot,proto3" json:"by_lot,omitempty"` // an observation by lot even if `lots` is empty
 	// Types that are valid to be assigned to ExpectedIndex:
 	//
 	//	*SetStockRequest_ExpectedLastIndex
@@ -2564,10 +2561,10 @@ type AdjustStockRequest struct {
 	TraceId     string                        `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                          `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	// When the units came or left. Default: now. If the newest observation already includes the movement, it is booked
-	// with an offsetting CORRECTION, and on_hand stays. Requires ledger version 4.
+	// with an offsetting CORRECTION, and on_hand stays.
 	OccurredAt *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"`
 	// Record a movement that has already happened, even if the units are held, withheld or missing. Missing units become
-	// `shortfall`, and an unknown stock level is created. It lifts no limit. Requires ledger version 5.
+	// `shortfall`, and an unknown stock level is created. It lifts no limit.
 	Force         bool        `protobuf:"varint,21,opt,name=force,proto3" json:"force,omitempty"`
 	Metadata      string      `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"` // as in SetStockRequest
 	Lots          []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`         // if omitted, added units are unassigned, and removed ones as in DeductRequest
@@ -2944,7 +2941,7 @@ type UndoImportRequest struct {
 	TraceId     string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	// Report what the undo would do, and change nothing. Until undo.done is set, repeat it with `sku` and `warehouse` set
-	// to the result's next_sku and next_warehouse. These three fields require ledger version 5.
+	// to the result's next_sku and next_warehouse.
 	DryRun        bool   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	Sku           string `protobuf:"bytes,3,opt,name=sku,proto3" json:"sku,omitempty"`
 	Warehouse     uint32 `protobuf:"varint,4,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
@@ -3279,9 +3276,9 @@ type SetPolicyRequest struct {
 	Remark      string                        `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"`
 	TraceId     string                        `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                          `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
-	ImportId    string                        `protobuf:"bytes,23,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"` // groups commands for UndoImport; requires ledger version 4
+	ImportId    string                        `protobuf:"bytes,23,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"` // groups commands for UndoImport
 	Metadata    string                        `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"`                 // as in SetStockRequest
-	// The policies for lots require ledger version 5, and exclude import_id. The periods are 0 to 3,660 days.
+	// The policies for lots exclude import_id. The periods are 0 to 3,660 days.
 	//
 	// Types that are valid to be assigned to AShelfLife:
 	//
@@ -4504,7 +4501,7 @@ type ShipTransferRequest struct {
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	OccurredAt  *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"` // as in AdjustStockRequest
 	Force       bool                   `protobuf:"varint,21,opt,name=force,proto3" json:"force,omitempty"`                            // as in AdjustStockRequest
-	// Move units that are in this condition, and keep the condition. Default: SELLABLE. Requires ledger version 5.
+	// Move units that are in this condition, and keep the condition. Default: SELLABLE.
 	FromCondition Condition   `protobuf:"varint,22,opt,name=from_condition,json=fromCondition,proto3,enum=holdfast.v1.Condition" json:"from_condition,omitempty"`
 	Metadata      string      `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"` // as in SetStockRequest
 	Lots          []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`         // as in TransferRequest; excludes from_outside
@@ -4665,8 +4662,6 @@ type ReceiveTransferRequest struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	TransferId string                 `protobuf:"bytes,1,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"`
 	Lines      []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"` // with source warehouses; omit to receive everything
-	// The next three require ledger version 4.
-	//
 	// Types that are valid to be assigned to ADestination:
 	//
 	//	*ReceiveTransferRequest_Destination
@@ -4845,7 +4840,7 @@ func (*ReceiveTransferRequest_Destination) isReceiveTransferRequest_ADestination
 type CancelTransferRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	TransferId    string                 `protobuf:"bytes,1,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"`
-	Lost          bool                   `protobuf:"varint,2,opt,name=lost,proto3" json:"lost,omitempty"` // write them off instead; requires ledger version 4
+	Lost          bool                   `protobuf:"varint,2,opt,name=lost,proto3" json:"lost,omitempty"` // write them off instead
 	RequestId     string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt   *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor         string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
@@ -4997,7 +4992,7 @@ type PutWarehouseRequest struct {
 	Remark         string                               `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"`
 	TraceId        string                               `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent         bool                                 `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
-	// Latitude and longitude in degrees, such as "52.52,13.405", for orders with `near`. Requires ledger version 5.
+	// Latitude and longitude in degrees, such as "52.52,13.405", for orders with `near`.
 	//
 	// Types that are valid to be assigned to APosition:
 	//
@@ -5553,7 +5548,7 @@ type SubmitCountRequest struct {
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	// Counts a line by lot. The rest of its quantity is unassigned, and every omitted lot becomes 0.
 	Lots          []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`
-	ByLot         bool        `protobuf:"varint,42,opt,name=by_lot,json=byLot,proto3" json:"by_lot,omitempty"` // all lines are counted by lot, even those without lots; requires ledger version 5
+	ByLot         bool        `protobuf:"varint,42,opt,name=by_lot,json=byLot,proto3" json:"by_lot,omitempty"` // all lines are counted by lot, even those without lots
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5909,8 +5904,8 @@ type MarkStockRequest struct {
 	FromCondition Condition `protobuf:"varint,4,opt,name=from_condition,json=fromCondition,proto3,enum=holdfast.v1.Condition" json:"from_condition,omitempty"`
 	Condition     Condition `protobuf:"varint,5,opt,name=condition,proto3,enum=holdfast.v1.Condition" json:"condition,omitempty"` // their new condition
 	Discard       bool      `protobuf:"varint,6,opt,name=discard,proto3" json:"discard,omitempty"`                                // write them off, which lowers on_hand; limited by largest_adjustment
-	// Allow `sellable` below `reserved`. From ledger version 5 on, together with occurred_at, also allow more units than
-	// the stock level has in from_condition.
+	// Allow `sellable` below `reserved`. Together with occurred_at, also allow more units than the stock level has in
+	// from_condition.
 	Force         bool                   `protobuf:"varint,7,opt,name=force,proto3" json:"force,omitempty"`
 	RequestId     string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt   *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
@@ -6204,7 +6199,7 @@ type TransferRequest struct {
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	OccurredAt  *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"` // as in AdjustStockRequest
 	Force       bool                   `protobuf:"varint,21,opt,name=force,proto3" json:"force,omitempty"`                            // as in AdjustStockRequest
-	// Move units that are in this condition, and keep the condition. Default: SELLABLE. Requires ledger version 5.
+	// Move units that are in this condition, and keep the condition. Default: SELLABLE.
 	FromCondition Condition   `protobuf:"varint,22,opt,name=from_condition,json=fromCondition,proto3,enum=holdfast.v1.Condition" json:"from_condition,omitempty"`
 	Metadata      string      `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"` // as in SetStockRequest
 	Lots          []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`         // as in DeductRequest; blocked and short-dated units can be named
@@ -6394,7 +6389,7 @@ type ChangeSettingsRequest struct {
 	//	*ChangeSettingsRequest_LargerDeliveriesWait
 	WhetherDeliveriesWait isChangeSettingsRequest_WhetherDeliveriesWait `protobuf_oneof:"whether_deliveries_wait"`
 	// Record UNUSUAL in the history after a loss, or a gain by a set or count, of more than unusual_units, if that is
-	// also more than unusual_percent of the units on hand. 0 units: never. Both require ledger version 5.
+	// also more than unusual_percent of the units on hand. 0 units: never.
 	//
 	// Types that are valid to be assigned to AnUnusualSize:
 	//
@@ -6762,7 +6757,7 @@ type isChangeSettingsRequest_WhetherLargerOnesWait interface {
 }
 
 type ChangeSettingsRequest_LargerAdjustmentsWait struct {
-	// Changes above largest_adjustment await approval instead of being refused. Requires ledger version 3.
+	// Changes above largest_adjustment await approval instead of being refused.
 	LargerAdjustmentsWait bool `protobuf:"varint,19,opt,name=larger_adjustments_wait,json=largerAdjustmentsWait,proto3,oneof"`
 }
 
@@ -6774,7 +6769,7 @@ type isChangeSettingsRequest_WhetherItIsReadOnly interface {
 
 type ChangeSettingsRequest_ReadOnly struct {
 	// Refuse all commands except changes of settings and revocations of access with FAILED_PRECONDITION; they can be
-	// retried later. Reads continue and holds expire. Requires ledger version 3.
+	// retried later. Reads continue and holds expire.
 	ReadOnly bool `protobuf:"varint,20,opt,name=read_only,json=readOnly,proto3,oneof"`
 }
 
@@ -6785,8 +6780,7 @@ type isChangeSettingsRequest_WhetherMarksReturn interface {
 }
 
 type ChangeSettingsRequest_KeepMissingMarks struct {
-	// If a feed omits damaged or inspection units and a later feed finds them again, restore their marks. Requires
-	// ledger version 5.
+	// If a feed omits damaged or inspection units and a later feed finds them again, restore their marks.
 	KeepMissingMarks bool `protobuf:"varint,21,opt,name=keep_missing_marks,json=keepMissingMarks,proto3,oneof"`
 }
 
@@ -6797,8 +6791,7 @@ type isChangeSettingsRequest_WhetherDeliveriesWait interface {
 }
 
 type ChangeSettingsRequest_LargerDeliveriesWait struct {
-	// With larger_adjustments_wait: deliveries from outside above largest_adjustment await approval too. Requires
-	// ledger version 5.
+	// With larger_adjustments_wait: deliveries from outside above largest_adjustment await approval too.
 	LargerDeliveriesWait bool `protobuf:"varint,22,opt,name=larger_deliveries_wait,json=largerDeliveriesWait,proto3,oneof"`
 }
 
@@ -6831,8 +6824,8 @@ type Grant struct {
 	SkuPrefix string                 `protobuf:"bytes,2,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // empty: all SKUs
 	Warehouse uint32                 `protobuf:"varint,3,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                 // 0: all
 	// SELL and RECORD: the role creates and changes only orders of this channel. It does not limit reads. Empty: all
-	// orders. SELL for a channel does not cover a command with occurred_at. Requires ledger version 5.
-	// AVAILABILITY: requests must name this channel. Other roles cannot have one.
+	// orders. SELL for a channel does not cover a command with occurred_at. AVAILABILITY: requests must name this
+	// channel. Other roles cannot have one.
 	Channel       string `protobuf:"bytes,4,opt,name=channel,proto3" json:"channel,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7413,18 +7406,17 @@ type ReserveRequest struct {
 	// keeps its expiry.
 	Ttl  *durationpb.Duration `protobuf:"bytes,3,opt,name=ttl,proto3" json:"ttl,omitempty"`
 	Mode ReserveRequest_Mode  `protobuf:"varint,4,opt,name=mode,proto3,enum=holdfast.v1.ReserveRequest_Mode" json:"mode,omitempty"`
-	// An order, such as a cart, to release in the same step; its units count as available. Requires ledger version 2.
+	// An order, such as a cart, to release in the same step; its units count as available.
 	Replaces string `protobuf:"bytes,5,opt,name=replaces,proto3" json:"replaces,omitempty"`
 	// Lines without a warehouse use the first of these that has them all. At most 16, and lines times sources at most
-	// 10,000. Requires ledger version 2.
+	// 10,000.
 	Sources []uint32 `protobuf:"varint,6,rep,packed,name=sources,proto3" json:"sources,omitempty"`
 	Split   bool     `protobuf:"varint,7,opt,name=split,proto3" json:"split,omitempty"` // if no source has them all, choose per line
 	// Backorder missing units, up to backorder_limit. Arriving stock covers the oldest order first; until then the units
-	// cannot be deducted. Requires ledger version 2.
+	// cannot be deducted.
 	AllowBackorder bool `protobuf:"varint,8,opt,name=allow_backorder,json=allowBackorder,proto3" json:"allow_backorder,omitempty"`
-	Confirm        bool `protobuf:"varint,9,opt,name=confirm,proto3" json:"confirm,omitempty"` // confirm the order in the same step; see Confirm. Requires ledger version 4.
-	// Like `split`, but a line that no source has in full is divided among them, in their order. Requires ledger
-	// version 4.
+	Confirm        bool `protobuf:"varint,9,opt,name=confirm,proto3" json:"confirm,omitempty"` // confirm the order in the same step; see Confirm
+	// Like `split`, but a line that no source has in full is divided among them, in their order.
 	SplitLines  bool                   `protobuf:"varint,10,opt,name=split_lines,json=splitLines,proto3" json:"split_lines,omitempty"`
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
@@ -7434,10 +7426,10 @@ type ReserveRequest struct {
 	TraceId     string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	// With `confirm`: hold all units for an order that is already paid, even if that overcommits the stock level.
-	// Requires the role RECORD or STOCK, and ledger version 5.
+	// Requires the role RECORD or STOCK.
 	Force bool `protobuf:"varint,21,opt,name=force,proto3" json:"force,omitempty"`
 	// The sales channel, whose quotas the order can use. It cannot change later, and an order that replaces this one
-	// inherits it. This field and the next four require ledger version 5.
+	// inherits it.
 	Channel string `protobuf:"bytes,30,opt,name=channel,proto3" json:"channel,omitempty"`
 	// At most 64, of which at most two apply to a SKU. The order keeps them for later edits, and passes them on like the
 	// channel. A line beyond a limit is refused with LIMIT_EXCEEDED, and its `available` is the remaining allowance.
@@ -7454,8 +7446,7 @@ type ReserveRequest struct {
 	// Pins these lots for the order, in place of the lines' earlier pins. Pins end with the hold. This field and the next
 	// exclude sources, pool, fill and allow_backorder.
 	Lots []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`
-	// YYYY-MM-DD: pins the earliest lots with a later printed date, in each stock level that has lots. Requires ledger
-	// version 5.
+	// YYYY-MM-DD: pins the earliest lots with a later printed date, in each stock level that has lots.
 	ExpiresAfter  string `protobuf:"bytes,42,opt,name=expires_after,json=expiresAfter,proto3" json:"expires_after,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7689,8 +7680,8 @@ type DeductRequest struct {
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	OccurredAt  *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"` // as in AdjustStockRequest
 	// Record a shipment that has already left, as in AdjustStockRequest. It includes backordered units, and implies
-	// `reacquire`. Requires the role RECORD or STOCK, and ledger version 5. From version 7 on, an order that was returned
-	// in full gets ORDER_RETURNED.
+	// `reacquire`. Requires the role RECORD or STOCK. From ledger version 7 on, an order that was returned in full gets
+	// ORDER_RETURNED.
 	Force         bool        `protobuf:"varint,21,opt,name=force,proto3" json:"force,omitempty"`
 	Metadata      string      `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"` // as in SetStockRequest
 	Lots          []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`         // the lots that were picked; default: pinned lots, then first expired, first out
@@ -7845,10 +7836,10 @@ type ReleaseRequest struct {
 	TraceId     string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	// When the order was released. If a later observation was net of confirmed orders, the units that were added for this
-	// order are taken off again. Default: now. Requires ledger version 5.
+	// order are taken off again. Default: now.
 	OccurredAt *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"`
 	// Refuse with ORDER_CONFLICT if the order is confirmed, so that a job that ends unpaid holds cannot release an order
-	// that has just been paid. Requires ledger version 5.
+	// that has just been paid.
 	UnlessConfirmed bool   `protobuf:"varint,21,opt,name=unless_confirmed,json=unlessConfirmed,proto3" json:"unless_confirmed,omitempty"`
 	Metadata        string `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"` // as in SetStockRequest
 	unknownFields   protoimpl.UnknownFields
@@ -7985,8 +7976,7 @@ type DeductNowRequest struct {
 	TraceId     string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	OccurredAt  *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"` // as in AdjustStockRequest
-	// Record a sale that has already been made, as in AdjustStockRequest.
-	// Requires the role RECORD or STOCK, and ledger version 5.
+	// Record a sale that has already been made, as in AdjustStockRequest. Requires the role RECORD or STOCK.
 	Force          bool             `protobuf:"varint,21,opt,name=force,proto3" json:"force,omitempty"`
 	Channel        string           `protobuf:"bytes,30,opt,name=channel,proto3" json:"channel,omitempty"` // these five as in ReserveRequest; `fill` also excludes occurred_at
 	PurchaseLimits []*PurchaseLimit `protobuf:"bytes,31,rep,name=purchase_limits,json=purchaseLimits,proto3" json:"purchase_limits,omitempty"`
@@ -8532,8 +8522,8 @@ type ReturnOrderRequest struct {
 	Lines     []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`                          // from ledger version 7 on, required unless `all` is set
 	All       bool                   `protobuf:"varint,7,opt,name=all,proto3" json:"all,omitempty"`                             // instead of lines: return all sold units not yet returned
 	HoldAgain string                 `protobuf:"bytes,3,opt,name=hold_again,json=holdAgain,proto3" json:"hold_again,omitempty"` // hold the returned units under this new order id
-	Confirm   bool                   `protobuf:"varint,9,opt,name=confirm,proto3" json:"confirm,omitempty"`                     // with hold_again: confirm the new order. Requires ledger version 4.
-	// The next three exclude hold_again and require ledger version 4.
+	Confirm   bool                   `protobuf:"varint,9,opt,name=confirm,proto3" json:"confirm,omitempty"`                     // with hold_again: confirm the new order
+	// The next three exclude hold_again.
 	//
 	// Types that are valid to be assigned to ADestination:
 	//
@@ -8549,8 +8539,8 @@ type ReturnOrderRequest struct {
 	TraceId      string                            `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent       bool                              `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 	OccurredAt   *timestamppb.Timestamp            `protobuf:"bytes,20,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"` // as in AdjustStockRequest; with hold_again, it needs `force`
-	// With hold_again: hold all units, even if they repay a shortfall or were sold again.
-	// Requires the role RECORD or STOCK, and ledger version 5.
+	// With hold_again: hold all units, even if they repay a shortfall or were sold again. Requires the role RECORD or
+	// STOCK.
 	Force         bool        `protobuf:"varint,21,opt,name=force,proto3" json:"force,omitempty"`
 	Metadata      string      `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"` // as in SetStockRequest
 	Lots          []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`         // default: the lots that were shipped, blocked ones first
@@ -9419,7 +9409,7 @@ type ExecuteRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Commands []*Command             `protobuf:"bytes,1,rep,name=commands,proto3" json:"commands,omitempty"` // at most 10,000 commands and 10,000 lines in total
 	// Execute all commands or none. The first refused command has its own verdict; the others have BATCH_REFUSED.
-	// Requires ledger version 2 and a request_id on the batch; the commands must omit request_id and requested_at.
+	// Requires a request_id on the batch; the commands must omit request_id and requested_at.
 	Atomic        bool                   `protobuf:"varint,2,opt,name=atomic,proto3" json:"atomic,omitempty"`
 	RequestId     string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`       // only with `atomic`
 	RequestedAt   *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"` // only with `atomic`
@@ -9872,7 +9862,7 @@ type SumStockRequest struct {
 	PromiseBy     *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=promise_by,json=promiseBy,proto3" json:"promise_by,omitempty"`
 	Consistency   Consistency            `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex   uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
-	Pool          string                 `protobuf:"bytes,11,opt,name=pool,proto3" json:"pool,omitempty"` // only the warehouses of this pool; requires ledger version 5
+	Pool          string                 `protobuf:"bytes,11,opt,name=pool,proto3" json:"pool,omitempty"` // only the warehouses of this pool
 	MaxAge        *durationpb.Duration   `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10286,8 +10276,8 @@ type GetAvailabilityRequest struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Skus           []string               `protobuf:"bytes,1,rep,name=skus,proto3" json:"skus,omitempty"`                     // at most 1,000
 	Warehouses     []uint32               `protobuf:"varint,2,rep,packed,name=warehouses,proto3" json:"warehouses,omitempty"` // at most 256; default: warehouse 1
-	Pool           string                 `protobuf:"bytes,3,opt,name=pool,proto3" json:"pool,omitempty"`                     // instead of `warehouses`; requires ledger version 5
-	Channel        string                 `protobuf:"bytes,4,opt,name=channel,proto3" json:"channel,omitempty"`               // the sales channel; empty: orders without one. Requires ledger version 5
+	Pool           string                 `protobuf:"bytes,3,opt,name=pool,proto3" json:"pool,omitempty"`                     // instead of `warehouses`
+	Channel        string                 `protobuf:"bytes,4,opt,name=channel,proto3" json:"channel,omitempty"`               // the sales channel; empty: orders without one
 	Consistency    Consistency            `protobuf:"varint,5,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	AllowBackorder bool                   `protobuf:"varint,6,opt,name=allow_backorder,json=allowBackorder,proto3" json:"allow_backorder,omitempty"` // also return `backorderable`
 	MinLogIndex    uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
@@ -10467,14 +10457,14 @@ type CheckStockRequest struct {
 	Consistency    Consistency            `protobuf:"varint,2,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	Replaces       string                 `protobuf:"bytes,3,opt,name=replaces,proto3" json:"replaces,omitempty"`                                    // count this order's held units as available
 	AllowBackorder bool                   `protobuf:"varint,4,opt,name=allow_backorder,json=allowBackorder,proto3" json:"allow_backorder,omitempty"` // count units that can be backordered as available
-	Sources        []uint32               `protobuf:"varint,5,rep,packed,name=sources,proto3" json:"sources,omitempty"`                              // these three as in ReserveRequest. Require ledger version 4.
+	Sources        []uint32               `protobuf:"varint,5,rep,packed,name=sources,proto3" json:"sources,omitempty"`                              // these three as in ReserveRequest
 	Split          bool                   `protobuf:"varint,6,opt,name=split,proto3" json:"split,omitempty"`
 	SplitLines     bool                   `protobuf:"varint,7,opt,name=split_lines,json=splitLines,proto3" json:"split_lines,omitempty"`
 	MinLogIndex    uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
-	Channel        string                 `protobuf:"bytes,11,opt,name=channel,proto3" json:"channel,omitempty"` // these three as in ReserveRequest. Require ledger version 5.
+	Channel        string                 `protobuf:"bytes,11,opt,name=channel,proto3" json:"channel,omitempty"` // these three as in ReserveRequest
 	Pool           string                 `protobuf:"bytes,12,opt,name=pool,proto3" json:"pool,omitempty"`
 	Near           string                 `protobuf:"bytes,13,opt,name=near,proto3" json:"near,omitempty"`
-	PurchaseLimits []*PurchaseLimit       `protobuf:"bytes,14,rep,name=purchase_limits,json=purchaseLimits,proto3" json:"purchase_limits,omitempty"` // as in ReserveRequest; requires ledger version 5
+	PurchaseLimits []*PurchaseLimit       `protobuf:"bytes,14,rep,name=purchase_limits,json=purchaseLimits,proto3" json:"purchase_limits,omitempty"` // as in ReserveRequest
 	MaxAge         *durationpb.Duration   `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -13943,7 +13933,7 @@ type GetTransferRequest struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	TransferId  string                 `protobuf:"bytes,1,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"`
 	Consistency Consistency            `protobuf:"varint,2,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	// Return the last closed transfer with this id instead. It is kept for order_retention. Requires ledger version 4.
+	// Return the last closed transfer with this id instead. It is kept for order_retention.
 	Closed        bool                 `protobuf:"varint,3,opt,name=closed,proto3" json:"closed,omitempty"`
 	MinLogIndex   uint64               `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 	MaxAge        *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
@@ -14090,7 +14080,7 @@ type ListTransfersRequest struct {
 	PageToken     string                 `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency   Consistency            `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex   uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
-	Closed        bool                   `protobuf:"varint,4,opt,name=closed,proto3" json:"closed,omitempty"`                        // list the closed transfers instead; requires ledger version 4
+	Closed        bool                   `protobuf:"varint,4,opt,name=closed,proto3" json:"closed,omitempty"`                        // list the closed transfers instead
 	WithLines     bool                   `protobuf:"varint,5,opt,name=with_lines,json=withLines,proto3" json:"with_lines,omitempty"` // include each transfer's `lines` and `progress`; pages may then be shorter
 	MaxAge        *durationpb.Duration   `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -15799,7 +15789,7 @@ type ListOrdersRequest struct {
 	Sku           string                 `protobuf:"bytes,5,opt,name=sku,proto3" json:"sku,omitempty"`                                          // only orders with this SKU
 	Warehouse     uint32                 `protobuf:"varint,6,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                             // only orders with a line in this warehouse, which must have `sku` if that is set
 	ExpiresBefore *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=expires_before,json=expiresBefore,proto3" json:"expires_before,omitempty"` // only with ACTIVE
-	// Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4.
+	// Only ACTIVE confirmed orders, sorted by confirmed_at.
 	ConfirmedOnly bool `protobuf:"varint,8,opt,name=confirmed_only,json=confirmedOnly,proto3" json:"confirmed_only,omitempty"`
 	// Lists only closed orders, the most recently closed first. Cannot be combined with ACTIVE or confirmed_only. A
 	// return does not change an order's position. An id that was cancelled before its order arrived can appear anywhere.
@@ -16044,10 +16034,9 @@ type HistoryRow struct {
 	// When the movement occurred or the level was observed. Absent if that was at `time`.
 	OccurredAt *timestamppb.Timestamp `protobuf:"bytes,30,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"`
 	ImportId   string                 `protobuf:"bytes,31,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"`
-	Forced     bool                   `protobuf:"varint,32,opt,name=forced,proto3" json:"forced,omitempty"`    // the command had `force`; from ledger version 5 on
+	Forced     bool                   `protobuf:"varint,32,opt,name=forced,proto3" json:"forced,omitempty"`    // the command had `force`
 	Metadata   string                 `protobuf:"bytes,33,opt,name=metadata,proto3" json:"metadata,omitempty"` // the command's JSON object
-	// The order's channel, from ledger version 6 on. RESERVE_FAILED: the request's. QUOTA: that of the quota that was put
-	// or removed.
+	// The order's channel. RESERVE_FAILED: the request's. QUOTA: that of the quota that was put or removed.
 	Channel          string      `protobuf:"bytes,34,opt,name=channel,proto3" json:"channel,omitempty"`
 	Lots             []*LotUnits `protobuf:"bytes,35,rep,name=lots,proto3" json:"lots,omitempty"`
 	BlockedChange    int64       `protobuf:"varint,36,opt,name=blocked_change,json=blockedChange,proto3" json:"blocked_change,omitempty"` // these four as in Stock
@@ -16693,8 +16682,7 @@ type ListHistoryResponse struct {
 	Rows          []*HistoryRow          `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
 	NextPageToken string                 `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	LogIndex      uint64                 `protobuf:"varint,4,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
-	// Set if changes up to this time may be missing because they were purged. For a few minutes after the upgrade to
-	// ledger version 2, queries without a SKU also miss earlier changes.
+	// Set if changes up to this time may be missing because they were purged.
 	IncompleteUntil *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=incomplete_until,json=incompleteUntil,proto3" json:"incomplete_until,omitempty"`
 	Age             *durationpb.Duration   `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
 	unknownFields   protoimpl.UnknownFields

@@ -8,11 +8,11 @@
 //    gRPC library or a proxy, and the command may have been executed. Retrying with the same order id or request id is
 //    always safe.
 //  - A call without a deadline never times out.
-//  - request_id is the idempotency key. Retries use the same request_id and requested_at. Every new request needs a
-//    new id, even for the same order; reusing one for a different command returns IDEMPOTENCY_MISMATCH. The ledger does
-//    not compare actor, remark, trace_id, `resent`, requested_at, the ttl of a Reserve or the order of the lines: a
-//    retry that changes them gets the original verdict. From ledger version 4, different authenticated users may use
-//    the same id for different commands (see docs/operating/security.md).
+//  - request_id is the idempotency key. Retries use the same request_id and requested_at. Every new request needs a new
+//    id, even for the same order; reusing one for a different command returns IDEMPOTENCY_MISMATCH. The ledger does not
+//    compare actor, remark, trace_id, `resent`, requested_at, the ttl of a Reserve or the order of the lines: a retry
+//    that changes them gets the original verdict. Different authenticated users may use the same id for different
+//    commands (see docs/operating/security.md).
 //  - Reserve, and Deduct and Release without lines, are idempotent by order id, so their request_id is optional. A
 //    refused request does not use up its order id.
 //  - A refusal is final if the request has an id and every retry sets `resent`. Otherwise a delayed first attempt may
@@ -135,87 +135,84 @@ type LedgerClient interface {
 	SetStock(ctx context.Context, in *SetStockRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Increases or decreases the on-hand quantity. Requires request_id.
 	AdjustStock(ctx context.Context, in *AdjustStockRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Approves and applies a pending adjustment. Requires request_id, an actor other than the requester, and ledger
-	// version 3.
+	// Approves and applies a pending adjustment. Requires request_id and an actor other than the requester.
 	ApproveAdjustment(ctx context.Context, in *ApproveAdjustmentRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Rejects a pending adjustment. Requires request_id, actor and ledger version 3.
+	// Rejects a pending adjustment. Requires request_id and actor.
 	RejectAdjustment(ctx context.Context, in *RejectAdjustmentRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Withdraws an import's observations and policies, for up to 1,000 stock levels. Repeat it with new request ids until
-	// undo.done is set. Requires request_id and ledger version 4.
+	// undo.done is set. Requires request_id.
 	UndoImport(ctx context.Context, in *UndoImportRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Declares that a feed listed every stock level of a warehouse. Requires request_id and ledger version 5.
+	// Declares that a feed listed every stock level of a warehouse. Requires request_id.
 	CompleteImport(ctx context.Context, in *CompleteImportRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id and ledger version 2.
+	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id.
 	SetPolicy(ctx context.Context, in *SetPolicyRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
-	// version 2.
+	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id.
 	RetireSku(ctx context.Context, in *RetireSkuRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Sets the name or barcode of a SKU. Requires request_id and ledger version 4.
+	// Sets the name or barcode of a SKU. Requires request_id.
 	PutItem(ctx context.Context, in *PutItemRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Marks units as damaged, in inspection or sellable, or writes them off. Requires request_id and ledger version 4.
+	// Marks units as damaged, in inspection or sellable, or writes them off. Requires request_id.
 	MarkStock(ctx context.Context, in *MarkStockRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Protects units of a stock level for a sales channel. Requires request_id and ledger version 5.
+	// Protects units of a stock level for a sales channel. Requires request_id.
 	PutQuota(ctx context.Context, in *PutQuotaRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Removes a channel's quota. Its holds remain. Requires request_id and ledger version 5.
+	// Removes a channel's quota. Its holds remain. Requires request_id.
 	RemoveQuota(ctx context.Context, in *RemoveQuotaRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Creates a lot, or corrects its expiry date. Requires request_id and ledger version 5.
+	// Creates a lot, or corrects its expiry date. Requires request_id.
 	PutLot(ctx context.Context, in *PutLotRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Recalls or quarantines a lot in all warehouses. Shipping stops at once. Requires request_id and ledger version 5.
+	// Recalls or quarantines a lot in all warehouses. Shipping stops at once. Requires request_id.
 	BlockLot(ctx context.Context, in *BlockLotRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Ends the recall of a lot. An expired lot stays blocked. Requires request_id and ledger version 5.
+	// Ends the recall of a lot. An expired lot stays blocked. Requires request_id.
 	UnblockLot(ctx context.Context, in *UnblockLotRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Creates a pool, or replaces its warehouses. Requires request_id and ledger version 5.
+	// Creates a pool, or replaces its warehouses. Requires request_id.
 	PutPool(ctx context.Context, in *PutPoolRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Removes a pool. Its orders remain. Requires request_id and ledger version 5.
+	// Removes a pool. Its orders remain. Requires request_id.
 	RemovePool(ctx context.Context, in *RemovePoolRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
+	// Creates, updates, enables or disables a warehouse. Requires request_id.
 	PutWarehouse(ctx context.Context, in *PutWarehouseRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
+	// Moves units between warehouses atomically. Requires request_id.
 	Transfer(ctx context.Context, in *TransferRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Ships a transfer to be received later, or announces an external delivery. Requires request_id and ledger version 2.
+	// Ships a transfer to be received later, or announces an external delivery. Requires request_id.
 	ShipTransfer(ctx context.Context, in *ShipTransferRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Receives all or part of a transfer. Requires request_id and ledger version 2.
+	// Receives all or part of a transfer. Requires request_id.
 	ReceiveTransfer(ctx context.Context, in *ReceiveTransferRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Cancels the part of a transfer that has not been received. Requires request_id and ledger version 2.
+	// Cancels the part of a transfer that has not been received. Requires request_id.
 	CancelTransfer(ctx context.Context, in *CancelTransferRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Opens a count of a warehouse or some of its SKUs. Sales and transfers continue. Requires request_id and ledger
-	// version 2.
+	// Opens a count of a warehouse or some of its SKUs. Sales and transfers continue. Requires request_id.
 	OpenCount(ctx context.Context, in *OpenCountRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Submits counted quantities to an open count. Requires request_id and ledger version 2.
+	// Submits counted quantities to an open count. Requires request_id.
 	SubmitCount(ctx context.Context, in *SubmitCountRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Applies a count's differences to the stock levels. Requires request_id and ledger version 2.
+	// Applies a count's differences to the stock levels. Requires request_id.
 	PostCount(ctx context.Context, in *PostCountRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Closes a count without posting its remaining lines. Requires request_id and ledger version 2.
+	// Closes a count without posting its remaining lines. Requires request_id.
 	CancelCount(ctx context.Context, in *CancelCountRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Changes ledger settings on all nodes. Requires request_id and ledger version 2.
+	// Changes ledger settings on all nodes. Requires request_id.
 	ChangeSettings(ctx context.Context, in *ChangeSettingsRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Creates a user, or replaces its grants and limits. Tokens are kept. Requires request_id and ledger version 3.
+	// Creates a user, or replaces its grants and limits. Tokens are kept. Requires request_id.
 	SetUser(ctx context.Context, in *SetUserRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Removes a user and its tokens. Requires request_id and ledger version 3.
+	// Removes a user and its tokens. Requires request_id.
 	RemoveUser(ctx context.Context, in *RemoveUserRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Adds a token to a user. Requires request_id and ledger version 3.
+	// Adds a token to a user. Requires request_id.
 	AddToken(ctx context.Context, in *AddTokenRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Revokes a token. Requires request_id and ledger version 3.
+	// Revokes a token. Requires request_id.
 	RemoveToken(ctx context.Context, in *RemoveTokenRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Places a hold on all lines of an order, or none. Idempotent by order id. A retry returns OK even if the order has
 	// since closed, so check order_state.
 	Reserve(ctx context.Context, in *ReserveRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Marks an order as paid: its hold no longer expires, and Deduct records the shipment. Refused if units that it holds
-	// are missing. Idempotent by order id. Requires ledger version 4.
+	// are missing. Idempotent by order id.
 	Confirm(ctx context.Context, in *ConfirmRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Turns a hold into a sale. Idempotent by order id without lines; with lines, requires request_id.
 	Deduct(ctx context.Context, in *DeductRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Releases a hold. Idempotent by order id without lines; with lines, requires request_id.
 	Release(ctx context.Context, in *ReleaseRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Sells all lines of a new order, or none, without a hold. Idempotent by order id. Requires ledger version 2.
+	// Sells all lines of a new order, or none, without a hold. Idempotent by order id.
 	DeductNow(ctx context.Context, in *DeductNowRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order
-	// that has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. An order that a Deduct has
-	// closed is returned in full. Requires request_id and ledger version 2.
+	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order that
+	// has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. An order that a Deduct has closed
+	// is returned in full. Requires request_id.
 	Cancel(ctx context.Context, in *CancelRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Extends a hold. Requires request_id and ledger version 2.
+	// Extends a hold. Requires request_id.
 	Extend(ctx context.Context, in *ExtendRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Returns sold units to stock. Requires request_id and ledger version 2.
+	// Returns sold units to stock. Requires request_id.
 	ReturnOrder(ctx context.Context, in *ReturnOrderRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Executes a batch of commands in order, with a result for each.
 	Execute(ctx context.Context, in *ExecuteRequest, opts ...grpc.CallOption) (*ExecuteResponse, error)
@@ -233,27 +230,27 @@ type LedgerClient interface {
 	ListStock(ctx context.Context, in *ListStockRequest, opts ...grpc.CallOption) (*ListStockResponse, error)
 	// Lists pending adjustments, oldest first.
 	ListWaitingAdjustments(ctx context.Context, in *ListWaitingAdjustmentsRequest, opts ...grpc.CallOption) (*ListWaitingAdjustmentsResponse, error)
-	// Returns the name and barcode of a SKU. Requires ledger version 4.
+	// Returns the name and barcode of a SKU.
 	GetItem(ctx context.Context, in *GetItemRequest, opts ...grpc.CallOption) (*GetItemResponse, error)
-	// Returns the names and barcodes of up to 1,000 SKUs. Requires ledger version 4.
+	// Returns the names and barcodes of up to 1,000 SKUs.
 	BatchGetItems(ctx context.Context, in *BatchGetItemsRequest, opts ...grpc.CallOption) (*BatchGetItemsResponse, error)
-	// Finds items by name or barcode, or lists them. Requires ledger version 4.
+	// Finds items by name or barcode, or lists them.
 	SearchItems(ctx context.Context, in *SearchItemsRequest, opts ...grpc.CallOption) (*SearchItemsResponse, error)
 	// Returns a warehouse.
 	GetWarehouse(ctx context.Context, in *GetWarehouseRequest, opts ...grpc.CallOption) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
 	ListWarehouses(ctx context.Context, in *ListWarehousesRequest, opts ...grpc.CallOption) (*ListWarehousesResponse, error)
-	// Lists quotas, by stock level and then by priority. Requires ledger version 5.
+	// Lists quotas, by stock level and then by priority.
 	ListQuotas(ctx context.Context, in *ListQuotasRequest, opts ...grpc.CallOption) (*ListQuotasResponse, error)
-	// Lists lots by SKU and then by id, including those without units. Requires ledger version 5.
+	// Lists lots by SKU and then by id, including those without units.
 	ListLots(ctx context.Context, in *ListLotsRequest, opts ...grpc.CallOption) (*ListLotsResponse, error)
-	// Lists the units of each lot, by stock level and then by expiry. Requires ledger version 5.
+	// Lists the units of each lot, by stock level and then by expiry.
 	ListLotStock(ctx context.Context, in *ListLotStockRequest, opts ...grpc.CallOption) (*ListLotStockResponse, error)
-	// Lists where the units of a lot came from, and which orders got them. Requires ledger version 5.
+	// Lists where the units of a lot came from, and which orders got them.
 	TraceLot(ctx context.Context, in *TraceLotRequest, opts ...grpc.CallOption) (*TraceLotResponse, error)
-	// Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse. Requires ledger version 5.
+	// Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse.
 	ListUnverifiedStock(ctx context.Context, in *ListUnverifiedStockRequest, opts ...grpc.CallOption) (*ListUnverifiedStockResponse, error)
-	// Lists pools by name. Requires ledger version 5.
+	// Lists pools by name.
 	ListPools(ctx context.Context, in *ListPoolsRequest, opts ...grpc.CallOption) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
 	GetTransfer(ctx context.Context, in *GetTransferRequest, opts ...grpc.CallOption) (*GetTransferResponse, error)
@@ -284,7 +281,7 @@ type LedgerClient interface {
 	// Computes a report on sales, movements, reordering or counts. The first page may take seconds.
 	GetReport(ctx context.Context, in *GetReportRequest, opts ...grpc.CallOption) (*GetReportResponse, error)
 	// Streams the change feed in log order. A client that resumes from its last position, on any node, receives each
-	// event once. Requires ledger version 2.
+	// event once.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchEvent], error)
 }
 
@@ -1043,87 +1040,84 @@ type LedgerServer interface {
 	SetStock(context.Context, *SetStockRequest) (*CommandResult, error)
 	// Increases or decreases the on-hand quantity. Requires request_id.
 	AdjustStock(context.Context, *AdjustStockRequest) (*CommandResult, error)
-	// Approves and applies a pending adjustment. Requires request_id, an actor other than the requester, and ledger
-	// version 3.
+	// Approves and applies a pending adjustment. Requires request_id and an actor other than the requester.
 	ApproveAdjustment(context.Context, *ApproveAdjustmentRequest) (*CommandResult, error)
-	// Rejects a pending adjustment. Requires request_id, actor and ledger version 3.
+	// Rejects a pending adjustment. Requires request_id and actor.
 	RejectAdjustment(context.Context, *RejectAdjustmentRequest) (*CommandResult, error)
 	// Withdraws an import's observations and policies, for up to 1,000 stock levels. Repeat it with new request ids until
-	// undo.done is set. Requires request_id and ledger version 4.
+	// undo.done is set. Requires request_id.
 	UndoImport(context.Context, *UndoImportRequest) (*CommandResult, error)
-	// Declares that a feed listed every stock level of a warehouse. Requires request_id and ledger version 5.
+	// Declares that a feed listed every stock level of a warehouse. Requires request_id.
 	CompleteImport(context.Context, *CompleteImportRequest) (*CommandResult, error)
-	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id and ledger version 2.
+	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id.
 	SetPolicy(context.Context, *SetPolicyRequest) (*CommandResult, error)
-	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
-	// version 2.
+	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id.
 	RetireSku(context.Context, *RetireSkuRequest) (*CommandResult, error)
-	// Sets the name or barcode of a SKU. Requires request_id and ledger version 4.
+	// Sets the name or barcode of a SKU. Requires request_id.
 	PutItem(context.Context, *PutItemRequest) (*CommandResult, error)
-	// Marks units as damaged, in inspection or sellable, or writes them off. Requires request_id and ledger version 4.
+	// Marks units as damaged, in inspection or sellable, or writes them off. Requires request_id.
 	MarkStock(context.Context, *MarkStockRequest) (*CommandResult, error)
-	// Protects units of a stock level for a sales channel. Requires request_id and ledger version 5.
+	// Protects units of a stock level for a sales channel. Requires request_id.
 	PutQuota(context.Context, *PutQuotaRequest) (*CommandResult, error)
-	// Removes a channel's quota. Its holds remain. Requires request_id and ledger version 5.
+	// Removes a channel's quota. Its holds remain. Requires request_id.
 	RemoveQuota(context.Context, *RemoveQuotaRequest) (*CommandResult, error)
-	// Creates a lot, or corrects its expiry date. Requires request_id and ledger version 5.
+	// Creates a lot, or corrects its expiry date. Requires request_id.
 	PutLot(context.Context, *PutLotRequest) (*CommandResult, error)
-	// Recalls or quarantines a lot in all warehouses. Shipping stops at once. Requires request_id and ledger version 5.
+	// Recalls or quarantines a lot in all warehouses. Shipping stops at once. Requires request_id.
 	BlockLot(context.Context, *BlockLotRequest) (*CommandResult, error)
-	// Ends the recall of a lot. An expired lot stays blocked. Requires request_id and ledger version 5.
+	// Ends the recall of a lot. An expired lot stays blocked. Requires request_id.
 	UnblockLot(context.Context, *UnblockLotRequest) (*CommandResult, error)
-	// Creates a pool, or replaces its warehouses. Requires request_id and ledger version 5.
+	// Creates a pool, or replaces its warehouses. Requires request_id.
 	PutPool(context.Context, *PutPoolRequest) (*CommandResult, error)
-	// Removes a pool. Its orders remain. Requires request_id and ledger version 5.
+	// Removes a pool. Its orders remain. Requires request_id.
 	RemovePool(context.Context, *RemovePoolRequest) (*CommandResult, error)
-	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
+	// Creates, updates, enables or disables a warehouse. Requires request_id.
 	PutWarehouse(context.Context, *PutWarehouseRequest) (*CommandResult, error)
-	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
+	// Moves units between warehouses atomically. Requires request_id.
 	Transfer(context.Context, *TransferRequest) (*CommandResult, error)
-	// Ships a transfer to be received later, or announces an external delivery. Requires request_id and ledger version 2.
+	// Ships a transfer to be received later, or announces an external delivery. Requires request_id.
 	ShipTransfer(context.Context, *ShipTransferRequest) (*CommandResult, error)
-	// Receives all or part of a transfer. Requires request_id and ledger version 2.
+	// Receives all or part of a transfer. Requires request_id.
 	ReceiveTransfer(context.Context, *ReceiveTransferRequest) (*CommandResult, error)
-	// Cancels the part of a transfer that has not been received. Requires request_id and ledger version 2.
+	// Cancels the part of a transfer that has not been received. Requires request_id.
 	CancelTransfer(context.Context, *CancelTransferRequest) (*CommandResult, error)
-	// Opens a count of a warehouse or some of its SKUs. Sales and transfers continue. Requires request_id and ledger
-	// version 2.
+	// Opens a count of a warehouse or some of its SKUs. Sales and transfers continue. Requires request_id.
 	OpenCount(context.Context, *OpenCountRequest) (*CommandResult, error)
-	// Submits counted quantities to an open count. Requires request_id and ledger version 2.
+	// Submits counted quantities to an open count. Requires request_id.
 	SubmitCount(context.Context, *SubmitCountRequest) (*CommandResult, error)
-	// Applies a count's differences to the stock levels. Requires request_id and ledger version 2.
+	// Applies a count's differences to the stock levels. Requires request_id.
 	PostCount(context.Context, *PostCountRequest) (*CommandResult, error)
-	// Closes a count without posting its remaining lines. Requires request_id and ledger version 2.
+	// Closes a count without posting its remaining lines. Requires request_id.
 	CancelCount(context.Context, *CancelCountRequest) (*CommandResult, error)
-	// Changes ledger settings on all nodes. Requires request_id and ledger version 2.
+	// Changes ledger settings on all nodes. Requires request_id.
 	ChangeSettings(context.Context, *ChangeSettingsRequest) (*CommandResult, error)
-	// Creates a user, or replaces its grants and limits. Tokens are kept. Requires request_id and ledger version 3.
+	// Creates a user, or replaces its grants and limits. Tokens are kept. Requires request_id.
 	SetUser(context.Context, *SetUserRequest) (*CommandResult, error)
-	// Removes a user and its tokens. Requires request_id and ledger version 3.
+	// Removes a user and its tokens. Requires request_id.
 	RemoveUser(context.Context, *RemoveUserRequest) (*CommandResult, error)
-	// Adds a token to a user. Requires request_id and ledger version 3.
+	// Adds a token to a user. Requires request_id.
 	AddToken(context.Context, *AddTokenRequest) (*CommandResult, error)
-	// Revokes a token. Requires request_id and ledger version 3.
+	// Revokes a token. Requires request_id.
 	RemoveToken(context.Context, *RemoveTokenRequest) (*CommandResult, error)
 	// Places a hold on all lines of an order, or none. Idempotent by order id. A retry returns OK even if the order has
 	// since closed, so check order_state.
 	Reserve(context.Context, *ReserveRequest) (*CommandResult, error)
 	// Marks an order as paid: its hold no longer expires, and Deduct records the shipment. Refused if units that it holds
-	// are missing. Idempotent by order id. Requires ledger version 4.
+	// are missing. Idempotent by order id.
 	Confirm(context.Context, *ConfirmRequest) (*CommandResult, error)
 	// Turns a hold into a sale. Idempotent by order id without lines; with lines, requires request_id.
 	Deduct(context.Context, *DeductRequest) (*CommandResult, error)
 	// Releases a hold. Idempotent by order id without lines; with lines, requires request_id.
 	Release(context.Context, *ReleaseRequest) (*CommandResult, error)
-	// Sells all lines of a new order, or none, without a hold. Idempotent by order id. Requires ledger version 2.
+	// Sells all lines of a new order, or none, without a hold. Idempotent by order id.
 	DeductNow(context.Context, *DeductNowRequest) (*CommandResult, error)
-	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order
-	// that has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. An order that a Deduct has
-	// closed is returned in full. Requires request_id and ledger version 2.
+	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order that
+	// has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. An order that a Deduct has closed
+	// is returned in full. Requires request_id.
 	Cancel(context.Context, *CancelRequest) (*CommandResult, error)
-	// Extends a hold. Requires request_id and ledger version 2.
+	// Extends a hold. Requires request_id.
 	Extend(context.Context, *ExtendRequest) (*CommandResult, error)
-	// Returns sold units to stock. Requires request_id and ledger version 2.
+	// Returns sold units to stock. Requires request_id.
 	ReturnOrder(context.Context, *ReturnOrderRequest) (*CommandResult, error)
 	// Executes a batch of commands in order, with a result for each.
 	Execute(context.Context, *ExecuteRequest) (*ExecuteResponse, error)
@@ -1141,27 +1135,27 @@ type LedgerServer interface {
 	ListStock(context.Context, *ListStockRequest) (*ListStockResponse, error)
 	// Lists pending adjustments, oldest first.
 	ListWaitingAdjustments(context.Context, *ListWaitingAdjustmentsRequest) (*ListWaitingAdjustmentsResponse, error)
-	// Returns the name and barcode of a SKU. Requires ledger version 4.
+	// Returns the name and barcode of a SKU.
 	GetItem(context.Context, *GetItemRequest) (*GetItemResponse, error)
-	// Returns the names and barcodes of up to 1,000 SKUs. Requires ledger version 4.
+	// Returns the names and barcodes of up to 1,000 SKUs.
 	BatchGetItems(context.Context, *BatchGetItemsRequest) (*BatchGetItemsResponse, error)
-	// Finds items by name or barcode, or lists them. Requires ledger version 4.
+	// Finds items by name or barcode, or lists them.
 	SearchItems(context.Context, *SearchItemsRequest) (*SearchItemsResponse, error)
 	// Returns a warehouse.
 	GetWarehouse(context.Context, *GetWarehouseRequest) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
 	ListWarehouses(context.Context, *ListWarehousesRequest) (*ListWarehousesResponse, error)
-	// Lists quotas, by stock level and then by priority. Requires ledger version 5.
+	// Lists quotas, by stock level and then by priority.
 	ListQuotas(context.Context, *ListQuotasRequest) (*ListQuotasResponse, error)
-	// Lists lots by SKU and then by id, including those without units. Requires ledger version 5.
+	// Lists lots by SKU and then by id, including those without units.
 	ListLots(context.Context, *ListLotsRequest) (*ListLotsResponse, error)
-	// Lists the units of each lot, by stock level and then by expiry. Requires ledger version 5.
+	// Lists the units of each lot, by stock level and then by expiry.
 	ListLotStock(context.Context, *ListLotStockRequest) (*ListLotStockResponse, error)
-	// Lists where the units of a lot came from, and which orders got them. Requires ledger version 5.
+	// Lists where the units of a lot came from, and which orders got them.
 	TraceLot(context.Context, *TraceLotRequest) (*TraceLotResponse, error)
-	// Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse. Requires ledger version 5.
+	// Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse.
 	ListUnverifiedStock(context.Context, *ListUnverifiedStockRequest) (*ListUnverifiedStockResponse, error)
-	// Lists pools by name. Requires ledger version 5.
+	// Lists pools by name.
 	ListPools(context.Context, *ListPoolsRequest) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
 	GetTransfer(context.Context, *GetTransferRequest) (*GetTransferResponse, error)
@@ -1192,7 +1186,7 @@ type LedgerServer interface {
 	// Computes a report on sales, movements, reordering or counts. The first page may take seconds.
 	GetReport(context.Context, *GetReportRequest) (*GetReportResponse, error)
 	// Streams the change feed in log order. A client that resumes from its last position, on any node, receives each
-	// event once. Requires ledger version 2.
+	// event once.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[WatchEvent]) error
 	mustEmbedUnimplementedLedgerServer()
 }

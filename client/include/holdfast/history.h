@@ -140,10 +140,7 @@ typedef struct hf_history_filter {
 #define HF_HISTORY_FILTER {sizeof(hf_history_filter), NULL, 0, NULL, NULL, 0, 0, false}
 
 /* Lists the changes that match the filter, or all changes if `filter` is NULL. Returns HF_OK,
- * HF_SKU_NOT_FOUND or HF_ORDER_NOT_FOUND. Paginated like hf_list_stock.
- *
- * For a few minutes after the upgrade to ledger version 2, a query without a SKU misses changes
- * from before the upgrade. See hf_history.incomplete_until_ms. */
+ * HF_SKU_NOT_FOUND or HF_ORDER_NOT_FOUND. Paginated like hf_list_stock. */
 HF_API HF_MUST_CHECK hf_verdict hf_find_history(hf_client *client, const hf_history_filter *filter,
                                                 uint32_t page_size, const char *page_token,
                                                 const hf_call_options *options, hf_history **out);

@@ -150,12 +150,10 @@ typedef struct hf_v1_command_result {
      * placed_lines. */
     const hf_v1_line *const *backordered_lines;
     uint64_t adjustment; /* the adjustment number, if approval was required */
-    /* SetStock, from ledger version 4 on: the change of on_hand; 0 in a replay */
-    int64_t correction;
+    int64_t correction; /* SetStock: the change of on_hand; 0 in a replay */
     const hf_v1_undo_totals *undo; /* UndoImport: the progress */
     size_t corrected_lines_count;
-    /* UndoImport, from ledger version 5 on: each stock level whose on_hand changed, with the
-     * signed change */
+    /* UndoImport: each stock level whose on_hand changed, with the signed change */
     const hf_v1_line *const *corrected_lines;
     const char *next_sku; /* UndoImport with dry_run: the stock level at which to continue */
     uint32_t next_warehouse;
@@ -168,9 +166,8 @@ typedef struct hf_v1_command_result {
      * history have them all. */
     const hf_v1_lot_units *const *lots;
     size_t ended_limits_count;
-    /* Reserve and DeductNow with OK, from ledger version 6 on: the keys of the request's
-     * purchase limits that cover a line but have ended. They restrict nothing. During a sale,
-     * this means that `until` is wrong. */
+    /* Reserve and DeductNow with OK: the keys of the request's purchase limits that cover a line
+     * but have ended. They restrict nothing. During a sale, this means that `until` is wrong. */
     const char *const *ended_limits;
     /* SetStock: the stock level was retired, and is on sale again; false in a replay */
     bool revived;
@@ -228,10 +225,10 @@ typedef struct hf_v1_history_row {
     /* When the movement occurred or the level was observed. Absent if that was at `time`. */
     int64_t occurred_at_ms;
     const char *import_id;
-    bool forced; /* the command had `force`; from ledger version 5 on */
+    bool forced; /* the command had `force` */
     const char *metadata; /* the command's JSON object */
-    /* The order's channel, from ledger version 6 on. RESERVE_FAILED: the request's. QUOTA: that
-     * of the quota that was put or removed. */
+    /* The order's channel. RESERVE_FAILED: the request's. QUOTA: that of the quota that was put
+     * or removed. */
     const char *channel;
     size_t lots_count;
     const hf_v1_lot_units *const *lots;
@@ -285,8 +282,7 @@ typedef struct hf_v1_order {
     const char *actor;
     const char *reason;
     int64_t confirmed_at_ms; /* absent unless the order was confirmed */
-    /* the order that named this one in `replaces`, from ledger version 4 on */
-    const char *replaced_by;
+    const char *replaced_by; /* the order that named this one in `replaces` */
     const char *channel;
     size_t purchase_limits_count;
     const hf_v1_purchase_limit *const *purchase_limits;
@@ -867,8 +863,7 @@ typedef struct hf_v1_grant {
     uint32_t warehouse; /* 0: all */
     /* SELL and RECORD: the role creates and changes only orders of this channel. It does not
      * limit reads. Empty: all orders. SELL for a channel does not cover a command with
-     * occurred_at. Requires ledger version 5. AVAILABILITY: requests must name this channel.
-     * Other roles cannot have one. */
+     * occurred_at. AVAILABILITY: requests must name this channel. Other roles cannot have one. */
     const char *channel;
 } hf_v1_grant;
 
@@ -921,8 +916,7 @@ typedef struct hf_v1_list_history_response {
     size_t count;
     const hf_v1_history_row *const *items;
     const char *next_page_token;
-    /* Set if changes up to this time may be missing because they were purged. For a few minutes
-     * after the upgrade to ledger version 2, queries without a SKU also miss earlier changes. */
+    /* Set if changes up to this time may be missing because they were purged. */
     int64_t incomplete_until_ms;
 } hf_v1_list_history_response;
 
@@ -1174,7 +1168,7 @@ typedef struct hf_v1_sum_stock_request {
     const char *const *skus;
     /* The time to promise for. Required for `arriving`, `overdue`, `undated` and `promisable`. */
     int64_t promise_by_ms;
-    const char *pool; /* only the warehouses of this pool; requires ledger version 5 */
+    const char *pool; /* only the warehouses of this pool */
 } hf_v1_sum_stock_request;
 
 /* Returns each SKU's totals across warehouses, and the quantity available to promise. */
@@ -1189,9 +1183,8 @@ typedef struct hf_v1_get_availability_request {
     const char *const *skus; /* at most 1,000 */
     size_t warehouses_count;
     const uint32_t *warehouses; /* at most 256; default: warehouse 1 */
-    const char *pool; /* instead of `warehouses`; requires ledger version 5 */
-    /* the sales channel; empty: orders without one. Requires ledger version 5 */
-    const char *channel;
+    const char *pool; /* instead of `warehouses` */
+    const char *channel; /* the sales channel; empty: orders without one */
     bool allow_backorder; /* also return `backorderable` */
 } hf_v1_get_availability_request;
 
@@ -1207,14 +1200,14 @@ typedef struct hf_v1_check_stock_request {
     const char *replaces; /* count this order's held units as available */
     bool allow_backorder; /* count units that can be backordered as available */
     size_t sources_count;
-    const uint32_t *sources; /* these three as in ReserveRequest. Require ledger version 4. */
+    const uint32_t *sources; /* these three as in ReserveRequest */
     bool split;
     bool split_lines;
-    const char *channel; /* these three as in ReserveRequest. Require ledger version 5. */
+    const char *channel; /* these three as in ReserveRequest */
     const char *pool;
     const char *near;
     size_t purchase_limits_count;
-    const hf_purchase_limit *purchase_limits; /* as in ReserveRequest; requires ledger version 5 */
+    const hf_purchase_limit *purchase_limits; /* as in ReserveRequest */
 } hf_v1_check_stock_request;
 
 /* Checks whether all lines are available, at one log index. */
@@ -1255,7 +1248,7 @@ typedef struct hf_v1_get_item_request {
     const char *sku;
 } hf_v1_get_item_request;
 
-/* Returns the name and barcode of a SKU. Requires ledger version 4. */
+/* Returns the name and barcode of a SKU. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_get_item(
     hf_client *client, const hf_v1_get_item_request *request,
     const hf_call_options *options, hf_v1_get_item_response **out);
@@ -1266,7 +1259,7 @@ typedef struct hf_v1_batch_get_items_request {
     const char *const *skus;
 } hf_v1_batch_get_items_request;
 
-/* Returns the names and barcodes of up to 1,000 SKUs. Requires ledger version 4. */
+/* Returns the names and barcodes of up to 1,000 SKUs. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_batch_get_items(
     hf_client *client, const hf_v1_batch_get_items_request *request,
     const hf_call_options *options, hf_v1_batch_get_items_response **out);
@@ -1282,7 +1275,7 @@ typedef struct hf_v1_search_items_request {
     const char *page_token;
 } hf_v1_search_items_request;
 
-/* Finds items by name or barcode, or lists them. Requires ledger version 4. */
+/* Finds items by name or barcode, or lists them. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_search_items(
     hf_client *client, const hf_v1_search_items_request *request,
     const hf_call_options *options, hf_v1_search_items_response **out);
@@ -1317,7 +1310,7 @@ typedef struct hf_v1_list_quotas_request {
     const char *channel; /* empty: all channels */
 } hf_v1_list_quotas_request;
 
-/* Lists quotas, by stock level and then by priority. Requires ledger version 5. */
+/* Lists quotas, by stock level and then by priority. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_quotas(
     hf_client *client, const hf_v1_list_quotas_request *request,
     const hf_call_options *options, hf_v1_list_quotas_response **out);
@@ -1332,7 +1325,7 @@ typedef struct hf_v1_list_lots_request {
     bool recalled_only;
 } hf_v1_list_lots_request;
 
-/* Lists lots by SKU and then by id, including those without units. Requires ledger version 5. */
+/* Lists lots by SKU and then by id, including those without units. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_lots(
     hf_client *client, const hf_v1_list_lots_request *request,
     const hf_call_options *options, hf_v1_list_lots_response **out);
@@ -1350,7 +1343,7 @@ typedef struct hf_v1_list_lot_stock_request {
     int64_t expires_before_ms; /* only lots with an earlier expires_at */
 } hf_v1_list_lot_stock_request;
 
-/* Lists the units of each lot, by stock level and then by expiry. Requires ledger version 5. */
+/* Lists the units of each lot, by stock level and then by expiry. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_lot_stock(
     hf_client *client, const hf_v1_list_lot_stock_request *request,
     const hf_call_options *options, hf_v1_list_lot_stock_response **out);
@@ -1364,8 +1357,7 @@ typedef struct hf_v1_trace_lot_request {
     uint32_t warehouse; /* 0: all warehouses */
 } hf_v1_trace_lot_request;
 
-/* Lists where the units of a lot came from, and which orders got them. Requires ledger version
- * 5. */
+/* Lists where the units of a lot came from, and which orders got them. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_trace_lot(
     hf_client *client, const hf_v1_trace_lot_request *request,
     const hf_call_options *options, hf_v1_trace_lot_response **out);
@@ -1383,8 +1375,7 @@ typedef struct hf_v1_list_unverified_stock_request {
     bool date_check;
 } hf_v1_list_unverified_stock_request;
 
-/* Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse. Requires
- * ledger version 5. */
+/* Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_unverified_stock(
     hf_client *client, const hf_v1_list_unverified_stock_request *request,
     const hf_call_options *options, hf_v1_list_unverified_stock_response **out);
@@ -1395,7 +1386,7 @@ typedef struct hf_v1_list_pools_request {
     const char *page_token;
 } hf_v1_list_pools_request;
 
-/* Lists pools by name. Requires ledger version 5. */
+/* Lists pools by name. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_pools(
     hf_client *client, const hf_v1_list_pools_request *request,
     const hf_call_options *options, hf_v1_list_pools_response **out);
@@ -1403,8 +1394,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_pools(
 typedef struct hf_v1_get_transfer_request {
     size_t size;
     const char *transfer_id;
-    /* Return the last closed transfer with this id instead. It is kept for order_retention.
-     * Requires ledger version 4. */
+    /* Return the last closed transfer with this id instead. It is kept for order_retention. */
     bool closed;
 } hf_v1_get_transfer_request;
 
@@ -1417,7 +1407,7 @@ typedef struct hf_v1_list_transfers_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    bool closed; /* list the closed transfers instead; requires ledger version 4 */
+    bool closed; /* list the closed transfers instead */
     uint64_t unused; /* keeps the next members out of an earlier version's padding */
     bool with_lines; /* include each transfer's `lines` and `progress`; pages may then be shorter */
 } hf_v1_list_transfers_request;
@@ -1482,8 +1472,7 @@ typedef struct hf_v1_list_orders_request {
     /* only orders with a line in this warehouse, which must have `sku` if that is set */
     uint32_t warehouse;
     int64_t expires_before_ms; /* only with ACTIVE */
-    /* Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4. */
-    bool confirmed_only;
+    bool confirmed_only; /* Only ACTIVE confirmed orders, sorted by confirmed_at. */
     uint64_t unused; /* keeps the next members out of an earlier version's padding */
     /* Lists only closed orders, the most recently closed first. Cannot be combined with ACTIVE
      * or confirmed_only. A return does not change an order's position. An id that was cancelled
