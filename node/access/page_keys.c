@@ -28,7 +28,7 @@ static bool store_keys(const struct page_keys *keys, struct error *error)
     struct buffer note = {0};
     buffer_append(&note, keys->own.bytes, KEY_BYTES);
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
-        if (keys->peers[i].key.is_set) {
+        if (keys->peers[i].id != 0) {
             write_u64(&note, keys->peers[i].id);
             buffer_append(&note, keys->peers[i].key.bytes, KEY_BYTES);
         }
@@ -40,7 +40,7 @@ static bool store_keys(const struct page_keys *keys, struct error *error)
 
 static struct peer_page_key read_key(struct reader *in)
 {
-    struct peer_page_key key = {.is_set = true};
+    struct peer_page_key key;
     for (size_t i = 0; i < KEY_BYTES; i++) {
         key.bytes[i] = read_u8(in);
     }
@@ -61,7 +61,7 @@ static void decode_keys(struct page_keys *keys, struct bytes note)
 bool page_keys_open(struct page_keys *keys, const struct data_directory *directory, bool is_needed,
                     struct error *error)
 {
-    *keys = (struct page_keys){.directory = is_needed ? directory : NULL, .own.is_set = true};
+    *keys = (struct page_keys){.directory = is_needed ? directory : NULL};
     struct buffer note = {0};
     bool found;
     bool ok = data_directory_load_note(directory, NOTE_NAME, &note, &found, error);
@@ -101,19 +101,15 @@ bool page_keys_peer_connected(struct page_keys *keys, uint64_t peer_id, struct p
                               struct error *error)
 {
     struct page_keys_peer *peer = find_peer(keys, peer_id);
-    if (peer == NULL) {
-        peer = find_vacant(keys);
-        if (peer == NULL) {
-            return error_set(error, "more than %d peers are connected", LIMIT_PEERS_KNOWN);
-        }
-        *peer = (struct page_keys_peer){.id = peer_id};
-    }
-    peer->is_connected = true;
-    peer->is_outdated = !key.is_set;
-    if (!key.is_set || (peer->key.is_set && memcmp(peer->key.bytes, key.bytes, KEY_BYTES) == 0)) {
+    if (peer != NULL && memcmp(peer->key.bytes, key.bytes, KEY_BYTES) == 0) {
+        peer->is_connected = true;
         return true;
     }
-    peer->key = key;
+    peer = peer != NULL ? peer : find_vacant(keys);
+    if (peer == NULL) {
+        return error_set(error, "more than %d peers are connected", LIMIT_PEERS_KNOWN);
+    }
+    *peer = (struct page_keys_peer){.id = peer_id, .is_connected = true, .key = key};
     return store_keys(keys, error);
 }
 

@@ -20,7 +20,6 @@ struct page_keys {
     struct page_keys_peer {
         uint64_t id; /* 0 if the slot is free */
         bool is_connected;
-        bool is_outdated; /* it sent no key in its last handshake */
         struct peer_page_key key;
     } peers[LIMIT_PEERS_KNOWN];
 };
@@ -34,16 +33,5 @@ bool page_keys_peer_connected(struct page_keys *keys, uint64_t peer_id, struct p
                               struct error *error);
 /* The peer's key is kept, because its clients continue their lists on the other nodes. */
 void page_keys_peer_disconnected(struct page_keys *keys, uint64_t peer_id);
-
-/* Returns false during a rolling upgrade, while a connected peer cannot decrypt tokens. */
-static inline bool page_keys_are_shared(const struct page_keys *keys)
-{
-    for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
-        if (keys->peers[i].is_connected && keys->peers[i].is_outdated) {
-            return false;
-        }
-    }
-    return true;
-}
 
 #endif

@@ -149,8 +149,7 @@ static bool unseal_page_token(const struct query *query, struct query_run *run, 
     char **token = (char **)(void *)((char *)decoded + field->offset);
     if (sealed_token_has_format(*token)) {
         *token = sealed_token_open(run->arena, run->page_keys, *token, run->error);
-    } else if ((*token)[0] != '\0' && run->scoped_caller != NULL && run->page_keys != NULL &&
-               ledger_version(run->ledger) >= SEALED_TOKENS_REQUIRED_SINCE) {
+    } else if ((*token)[0] != '\0' && run->scoped_caller != NULL && run->page_keys != NULL) {
         return error_refuse(run->error, ERROR_ARGUMENT,
                             "page_token was not issued to a user with a scope. Use the "
                             "next_page_token of the previous response, or start the list again");

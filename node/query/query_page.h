@@ -92,9 +92,7 @@ static inline void page_answer(const struct page *page, struct buffer *resume_cu
     } else if (page->has_more) {
         *next_page_token = page->next_token;
     }
-    if (run->scoped_caller != NULL && run->page_keys != NULL && (*next_page_token)[0] != '\0' &&
-        (ledger_version(run->ledger) >= SEALED_TOKENS_REQUIRED_SINCE ||
-         page_keys_are_shared(run->page_keys))) {
+    if (run->scoped_caller != NULL && run->page_keys != NULL && (*next_page_token)[0] != '\0') {
         *next_page_token = sealed_token_make(run->arena, run->page_keys, *next_page_token);
     }
     if (resume_cursor != NULL) {

@@ -47,8 +47,8 @@ static bool open_with_any_key(const struct page_keys *keys, struct bytes sealed,
 {
     bool is_open = seal_open(keys->own.bytes, sealed, out);
     for (size_t i = 0; !is_open && i < LIMIT_PEERS_KNOWN; i++) {
-        const struct peer_page_key *key = &keys->peers[i].key;
-        is_open = key->is_set && seal_open(key->bytes, sealed, out);
+        const struct page_keys_peer *peer = &keys->peers[i];
+        is_open = peer->id != 0 && seal_open(peer->key.bytes, sealed, out);
     }
     return is_open;
 }

@@ -3,7 +3,7 @@
  *
  * A page can end at a record that the caller may not read, and its token (page_token.h) then
  * contains that record's key. A sealed token is "s" and the padded, encrypted cursor in
- * hexadecimal. The letter makes earlier releases refuse it, rather than misread it.
+ * hexadecimal. The letter distinguishes it from a plain token.
  *
  * Ownership: results are allocated in the arena, which must have enough space.
  */
@@ -12,9 +12,6 @@
 
 #include "access/page_keys.h"
 #include "requests/decode_arena.h"
-
-/* From this ledger version on, every node seals tokens, so scoped callers may send no others. */
-#define SEALED_TOKENS_REQUIRED_SINCE 7
 
 bool sealed_token_has_format(const char *token);
 char *sealed_token_make(struct arena *arena, const struct page_keys *keys, const char *token);

@@ -158,10 +158,6 @@ static struct frame *build_answer(const struct connection *connection, const str
         ours.to_node_id = theirs->node_id;
         ours.succeeds_caller = hello_is_related(&ours, theirs);
     }
-    /* A node of 0.8.1 fences itself only if the answer names its cluster as the predecessor. */
-    if (hello_is_successor(&ours, theirs)) {
-        ours.predecessor_id = theirs->cluster_id;
-    }
     if (refusal[0] == '\0') {
         ours.seen_mark = marks_recall(connection->transport, theirs->node_id);
         ours.page_key = connection->transport->page_key;

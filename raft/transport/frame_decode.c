@@ -110,10 +110,6 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
     for (size_t i = 0; i < proto->n_ancestor_ids && i < ANCESTRY_CLUSTERS; i++) {
         hello->ancestry.cluster_ids[hello->ancestry.count++] = proto->ancestor_ids[i];
     }
-    hello->page_key.is_set = proto->page_key.len == sizeof hello->page_key.bytes;
-    if (hello->page_key.is_set) {
-        memcpy(hello->page_key.bytes, proto->page_key.data, proto->page_key.len);
-    }
     copy_text(hello->client_address, sizeof hello->client_address, proto->client_address);
     copy_text(hello->peer_address, sizeof hello->peer_address, proto->peer_address);
     return true;
@@ -127,7 +123,17 @@ static bool decode_answer(const Answer *proto, struct frame_content *content, st
     copy_text(content->refusal, sizeof content->refusal, proto->refusal);
     content->removed_index = proto->removed_index;
     content->is_temporary = proto->is_temporary;
-    return decode_hello(proto->hello, &content->hello, error);
+    struct hello *hello = &content->hello;
+    if (!decode_hello(proto->hello, hello, error)) {
+        return false;
+    }
+    const ProtobufCBinaryData *key = &proto->hello->page_key;
+    if (key->len == sizeof hello->page_key.bytes) {
+        memcpy(hello->page_key.bytes, key->data, key->len);
+    } else if (content->refusal[0] == '\0') {
+        hello->is_outdated = true;
+    }
+    return true;
 }
 
 /* Returns true if the message has no unknown fields. Nodes with the same protocol version never

@@ -87,12 +87,7 @@ static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark 
     proto.replaces_predecessor = hello->replaces_predecessor;
     proto.is_fenced = hello->is_fenced;
     proto.succeeds_caller = hello->succeeds_caller;
-    proto.checks_hosts = proto.keeps_marks = proto.compares_logs = proto.reports_fitness =
-        !hello->is_outdated;
-    if (hello->page_key.is_set) {
-        proto.page_key.data = (uint8_t *)(uintptr_t)hello->page_key.bytes;
-        proto.page_key.len = sizeof hello->page_key.bytes;
-    }
+    proto.checks_hosts = proto.reports_fitness = !hello->is_outdated;
     *seen_mark = mark_to_proto(&hello->seen_mark);
     proto.seen_mark = seen_mark->sequence != 0 ? seen_mark : NULL;
     return proto;
@@ -120,6 +115,10 @@ static struct frame *build_answer(const struct hello *hello, const char *refusal
     snprintf(text, sizeof text, "%s", refusal);
     Holdfast__Peer__V1__Mark seen_mark;
     Hello proto = hello_to_proto(hello, &seen_mark);
+    if (refusal[0] == '\0') {
+        proto.page_key.data = (uint8_t *)(uintptr_t)hello->page_key.bytes;
+        proto.page_key.len = sizeof hello->page_key.bytes;
+    }
     Answer answer = HOLDFAST__PEER__V1__ANSWER__INIT;
     answer.hello = &proto;
     answer.refusal = text;
@@ -175,7 +174,6 @@ struct frame *frame_of_log_report(const struct log_report *report)
     proto.wanted_index = report->wanted_index;
     proto.sample_index = report->sample_index;
     proto.fingerprint = report->fingerprint;
-    proto.counts_commands = true;
     proto.awaits_counts = report->awaits_counts;
     proto.has_all_commands = report->has_all_commands;
     proto.wanted_count_index = report->wanted_count_index;

@@ -147,18 +147,16 @@ class RollingUpgrade(TokensCase):
     def prepare(cls, node):
         node.program = released.holdfastd()
 
-    def test_tokens_work_on_every_node_and_are_sealed_once_all_are_upgraded(self):
+    def test_sealed_tokens_work_on_every_node(self):
         earlier, nodes = released.holdfastd(), self.cluster.nodes
         previous = call(self.as_store(nodes[0]), "ListOrders", pageSize=1, **LOCAL).next_page_token
         for changed, program in [*((node, harness.HOLDFASTD) for node in nodes), (nodes[0], earlier)]:
             self.restart(changed, program)
-            is_upgraded = all(node.program != earlier for node in nodes)
             for node in nodes:
-                if node.program != earlier:
-                    self.assertEqual(self.orders_from(node, previous), OWN[1:], "a list continues across the restart")
+                self.assertEqual(self.orders_from(node, previous), OWN[1:], "a list continues across the restart")
             for issuer in nodes:
                 token = previous = call(self.as_store(issuer), "ListOrders", pageSize=1, **LOCAL).next_page_token
-                self.assertEqual(b"own-1".hex() not in token, is_upgraded)
+                self.assertNotIn(b"own-1".hex(), token)
                 for node in nodes:
                     self.assertEqual(self.orders_from(node, token), OWN[1:])
 

@@ -8,13 +8,12 @@
  * A name is a 128-bit value with a low and a high half. Three names are reserved:
  * - {low 1, high 0} requests a copy of the state, with `offset` as its minimum applied index. The
  *   reply is a CheckpointPart that holds the answer (u8), followed by the index, the term, the
- *   sender's term and both halves of the checkpoint's name (u64 each). A last u8,
- *   which earlier releases omit, is 1 if the sender has a mismatch (digest_audit.h). Such a sender
- *   offers a copy only if `file` is ANY_COPY. A "probe" is a request for an index that no member
- *   has, so its answer only reveals whether the member is damaged.
+ *   sender's term and both halves of the checkpoint's name (u64 each). A last u8 is 1 if the
+ *   sender has a mismatch (digest_audit.h). Such a sender offers a copy only if `file` is ANY_COPY.
+ *   A "probe" is a request for an index that no member has, so its answer only reveals whether the
+ *   member is damaged.
  * - {low 2, high 0} asks the leader to append an empty log entry. There is no reply.
- * - {low 3, high 0} asks a member to audit its state. There is no reply, except that earlier
- *   releases answer that the checkpoint is gone.
+ * - {low 3, high 0} asks a member to audit its state. There is no reply.
  */
 #include "base/codec.h"
 #include "repair_internal.h"
@@ -131,10 +130,10 @@ static struct repair_reply decode_reply(const struct entry *data)
     reply.copy.sender_term = read_u64(&in);
     reply.checkpoint.low = read_u64(&in);
     reply.checkpoint.high = read_u64(&in);
+    bool has_mismatch = read_u8(&in) == 1;
     if (in.failed || code < REPAIR_OFFER || code > REPAIR_INVALID) {
         return invalid;
     }
-    bool has_mismatch = reader_left(&in) > 0 && read_u8(&in) == 1;
     reply.answer = code == REPAIR_DAMAGED && has_mismatch ? REPAIR_MISMATCH : code;
     return reply;
 }

@@ -455,27 +455,23 @@ static void a_hello_without_a_required_feature_is_outdated(void **state)
     }
 }
 
-static Header *unpack_header(struct frame *frame)
-{
-    struct buffer bytes = frame_flatten(frame);
-    Header *header = holdfast__peer__v1__header__unpack(NULL, bytes.len - FRAME_PREFIX_BYTES,
-                                                        bytes.data + FRAME_PREFIX_BYTES);
-    assert_non_null(header);
-    buffer_free(&bytes);
-    return header;
-}
-
-static void the_flags_that_the_previous_release_reads_are_sent(void **state)
+static void an_acceptance_without_a_page_key_is_outdated(void **state)
 {
     (void)state;
-    const struct hello hello = some_hello();
-    Header *header = unpack_header(frame_of_hello(&hello));
-    assert_true(header->hello->checks_hosts && header->hello->keeps_marks);
-    assert_true(header->hello->compares_logs && header->hello->reports_fitness);
-    holdfast__peer__v1__header__free_unpacked(header, NULL);
-    header = unpack_header(frame_of_log_report(&(struct log_report){0}));
-    assert_true(header->log_report->counts_commands);
-    holdfast__peer__v1__header__free_unpacked(header, NULL);
+    uint8_t key[sizeof(struct peer_page_key)] = {0};
+    Holdfast__Peer__V1__Hello hello = HOLDFAST__PEER__V1__HELLO__INIT;
+    hello.checks_hosts = hello.reports_fitness = true;
+    Holdfast__Peer__V1__Answer answer = HOLDFAST__PEER__V1__ANSWER__INIT;
+    answer.hello = &hello;
+    Header header = HOLDFAST__PEER__V1__HEADER__INIT;
+    header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_ANSWER;
+    header.answer = &answer;
+    for (size_t len = 0; len <= sizeof key; len++) {
+        hello.page_key = (ProtobufCBinaryData){.data = key, .len = len};
+        struct frame_content content;
+        frame_must_decode(frame_forge_proto(&header, 0), &content);
+        assert_int_equal(content.hello.is_outdated, len != sizeof key);
+    }
 }
 
 static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
@@ -484,7 +480,6 @@ static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
     struct hello hello;
     memset(&hello, 0xff, sizeof hello);
     hello.succeeds_caller = hello.replaces_predecessor = hello.is_fenced = true;
-    hello.page_key.is_set = true;
     hello.is_outdated = false;
     hello.ancestry.count = ANCESTRY_CLUSTERS;
     hello.ancestry.recovered_ms = INT64_MAX;
@@ -541,7 +536,7 @@ int main(void)
         cmocka_unit_test(a_log_report_keeps_its_reached_members),
         cmocka_unit_test(hello_and_answer_come_back),
         cmocka_unit_test(a_hello_without_a_required_feature_is_outdated),
-        cmocka_unit_test(the_flags_that_the_previous_release_reads_are_sent),
+        cmocka_unit_test(an_acceptance_without_a_page_key_is_outdated),
         cmocka_unit_test(the_longest_hello_and_refusal_fit_a_strangers_frame),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

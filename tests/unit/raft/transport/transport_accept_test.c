@@ -60,7 +60,7 @@ static void only_an_accepted_peer_gets_the_page_key(void **state)
     struct fixture *fixture = *state;
     members(fixture, 2);
     struct transport_config config = node_config(fixture, 1);
-    config.page_key = (struct peer_page_key){.is_set = true, .bytes = {7}};
+    config.page_key = (struct peer_page_key){.bytes = {7}};
     node_open_with(fixture, 1, &config);
     for (int is_member = 0; is_member <= 1; is_member++) {
         struct hello hello = hello_of(2, 1);
@@ -69,7 +69,6 @@ static void only_an_accepted_peer_gets_the_page_key(void **state)
         hello.cluster_id = is_member ? TEST_CLUSTER : 0xbad;
         raw_send_frame(fixture, fd, frame_of_hello(&hello));
         raw_read_frame(fixture, fd, &answer);
-        assert_int_equal(answer.hello.page_key.is_set, is_member);
         assert_int_equal(answer.hello.page_key.bytes[0], is_member ? 7 : 0);
     }
 }
