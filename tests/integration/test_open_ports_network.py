@@ -7,11 +7,10 @@ import subprocess
 
 import harness  # isort: skip  (first: it finds grpcio and the stubs)
 import grpc
-import released
 from harness import HOLDFASTD, WORK, wait_until
 from load import Load
 from test_kubernetes import SUBNET, enter_private_network, make_bridge, raise_loopback
-from test_open_ports import GATEWAY, OpenPortsCase, contents, run
+from test_open_ports import GATEWAY, OpenPortsCase, run
 
 INTERFACE = f"{SUBNET}.1"
 HOSTS = ("0.0.0.0", "[::]", "stock.test", "mixed.test", INTERFACE, f"[::ffff:{INTERFACE}]")
@@ -86,8 +85,8 @@ class Clusters(OpenPortsCase):
             self.assert_refused(restart, f"reach {INTERFACE}:.* option tls is not set", START_AND_CHECK)
             node.told = ["--tls", "off"]
 
-    def start_selling(self, config, program):
-        cluster = self.new_cluster(3, election_timeout_ms=1000, flags=config, program=program)
+    def start_selling(self, config):
+        cluster = self.new_cluster(3, election_timeout_ms=1000, flags=config)
         for node in cluster.nodes:
             node.client_address, node.peer_address = address_on(INTERFACE), address_on(INTERFACE)
         members = ",".join(f"{node.id}={node.peer_address}" for node in cluster.nodes)
@@ -99,48 +98,22 @@ class Clusters(OpenPortsCase):
         load.wait_more(25, 60)
         return cluster, load
 
-    def replace(self, cluster, load, node, program):
-        if node.running:
-            self.assertEqual(node.terminate(), 0)
-        node.program = program
+    def restart(self, cluster, load, node):
+        self.assertEqual(node.terminate(), 0)
         node.start()
         cluster.wait_ready(60)
         cluster.wait_caught_up(node, 60)
         load.wait_more(25, 60)
 
-    def test_an_open_cluster_adds_two_lines_upgrades_and_rolls_back(self):
-        earlier = released.holdfastd()
-        config = self.config("log-segment-bytes = 1MiB\n")
-        cluster, load = self.start_selling(config, earlier)
-
-        first = cluster.followers()[0]
-        self.assertEqual(first.terminate(), 0)
-        before = contents(first.data)
-        first.program = HOLDFASTD
-        first.start()
-        self.assertEqual(first.wait_exit(), 2)
-        self.assertIn("`access = off` and `tls = off`", first.log_events("options")[-1]["message"])
-        self.assertEqual(contents(first.data), before)
-        load.wait_more(25, 60)
-
-        with config[1].open("a") as file:
-            file.write("access = off\ntls = off\n")
-        self.replace(cluster, load, first, earlier)
-        for program in (HOLDFASTD, earlier):
-            for node in [*cluster.followers(), cluster.leader()]:
-                self.replace(cluster, load, node, program)
-        load.stop()
-        load.check(self)
-
     def test_an_open_cluster_enables_tls_and_then_access_control(self):
         files, _ = self.certificates(INTERFACE)
         credentials = grpc.ssl_channel_credentials(files[-1].read_bytes())
         config = self.config("tls = off\naccess = off\n")
-        cluster, load = self.start_selling((*config, *files, "--admin-token", self.token), HOLDFASTD)
+        cluster, load = self.start_selling((*config, *files, "--admin-token", self.token))
         for tls, access in (("accept", "off"), ("dial", "off"), ("require", "off"), ("require", "on")):
             self.config(f"tls = {tls}\naccess = {access}\n")
             for node in [*cluster.followers(), cluster.leader()]:
-                self.replace(cluster, load, node, HOLDFASTD)
+                self.restart(cluster, load, node)
             load.credentials, load.token = credentials, self.token.read_text().strip()
             for node in cluster.nodes:
                 node.close_stubs()

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A node with wrong records repairs itself from nodes of the previous release, which do not audit themselves."""
+"""Nodes with wrong records are repaired in a cluster that mixes this build with the previous release."""
 
 import harness  # first: it finds grpcio and the stubs
 
@@ -21,9 +21,7 @@ class ReleasedPeers(MismatchCase):
         self.assertTrue(has_logged(nodes[0], "repair", "discarded the copy from node 2"))
         self.assertIsNot(self.cluster.leader(), nodes[0])
 
-        self.assertEqual(nodes[1].terminate(), 0)
-        nodes[1].program = harness.HOLDFASTD
-        nodes[1].start()
+        self.scrub(nodes[1])
         self.check_healed(load, *nodes[:2])
 
 

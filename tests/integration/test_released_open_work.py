@@ -151,31 +151,18 @@ class AtVersion4(Upgrade, harness.TestCase):
 
     # ---- before the version is raised ----
 
-    def check_version_7_is_refused(self, client: Client) -> None:
-        """A node of the previous release does not know the fields, and may get the request as the leader."""
-        refusals = {grpc.StatusCode.FAILED_PRECONDITION: "needs ledger version 7"}
-        if any(node.program is not HOLDFASTD for node in self.cluster.nodes):
-            refusals[grpc.StatusCode.INVALID_ARGUMENT] = "this node is older than the client"
-        for method, request in version_7_requests():
-            with self.subTest(method):
-                with self.assertRaises(grpc.RpcError) as refused:
-                    client.call(method, request)
-                self.assertIn(refused.exception.code(), refusals)
-                self.assertIn(refusals[refused.exception.code()], refused.exception.details())
-
     def check_new_requests_are_refused(self) -> None:
         """Every node refuses every new request, whichever release it and the leader run."""
         before = self.ledger.call("GetStock", get_stock("probe")).stock
         for node in self.cluster.nodes:
             client = Client([node.client_address], attempt_timeout=5)
             self.addCleanup(client.close)
-            for method, request in version_5_requests():
+            for method, request in version_5_requests() + version_7_requests():
                 with self.subTest(str(request), node=node.id):
                     with self.assertRaises(grpc.RpcError) as refused:
                         client.call(method, request)
                     self.assertEqual(refused.exception.code(), grpc.StatusCode.FAILED_PRECONDITION)
                     self.assertIn("cluster upgrade", refused.exception.details())
-            self.check_version_7_is_refused(client)
         self.assertEqual(self.ledger.call("GetStock", get_stock("probe")).stock, before)
         self.assertEqual([status.ledger_version for status in self.cluster.statuses()], [4, 4, 4])
 
