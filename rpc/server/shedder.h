@@ -10,10 +10,14 @@
  *   SHED_PAUSE_PROOF_MS.
  * - New calls keep arriving meanwhile, so it is not the end of a burst.
  *
- * The target wait is then a third of the time after which those calls were given up. The caller may
- * have as many calls in flight as the server answers in that time. A call is also refused if half
- * of that time has passed before the server reads it, or reads an earlier one. Shedding ends once
- * no call has been refused, or has waited for half of the target, for SHED_MEMORY_MS.
+ * The mean wait of those calls is taken as the caller's timeout. The caller may then have as many
+ * calls in flight as the server answers in the target wait. The target is a third of the timeout,
+ * or up to two thirds if commits are slow: a call can wait for the commit before its own, so it
+ * takes up to twice the lowest recent wait even without a queue. A call is also refused if a sixth
+ * of the timeout has passed before the server reads it, or reads an earlier one.
+ *
+ * Shedding ends once no call has been refused, or has waited for half of the target, for
+ * SHED_MEMORY_MS. It ends at the latest SHED_LINGER_MS after the last refusal.
  *
  * While a shedding server finds calls whose callers have left, it reads its newest input first.
  * Such a call costs almost as much as an order, so reading in order could find only such calls for
@@ -31,6 +35,8 @@
 #define SHED_PROOF_MS       250
 #define SHED_PAUSE_PROOF_MS 4000
 #define SHED_MEMORY_MS      2000
+#define SHED_LINGER_MS      6000
+#define SHED_PERIOD_MS      30000 /* the lowest wait is that of this period and the previous one */
 
 enum shedder_outcome {
     SHEDDER_ANSWERED,
@@ -54,11 +60,19 @@ struct shedder {
         uint64_t proven_ms; /* when it will have lasted long enough */
         uint64_t last_ms;
     } streak;
+    struct {
+        uint64_t period_end_ms;
+        uint64_t current_ms;
+        uint64_t previous_ms;
+    } lowest; /* the waits of the fastest answers */
     /* The rest is valid before sheds_until_ms. */
     uint64_t sheds_until_ms;
-    uint64_t target_ms;
-    double recent_answers; /* those of about the last target_ms */
+    uint64_t refused_ms; /* the time of the last refusal, or of the proof */
+    uint64_t timeout_ms;
+    bool is_late;          /* the last answer took longer than the maximum target */
+    double recent_answers; /* those of about the last target wait */
     double capacity;       /* the peak of recent_answers since the last slow call */
+    double peak_capacity;  /* since the proof, or the last collapse */
 };
 
 /* Returns the caller's entry in a table of SHEDDERS entries, or NULL if there is no space for it.

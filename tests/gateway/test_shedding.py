@@ -12,6 +12,7 @@ import http_callers  # first: it finds grpcio and the stubs
 
 # isort: split
 import harness
+import link
 from test_flash_sale_load import metric
 
 from cluster import get_order
@@ -163,6 +164,53 @@ class AtFollower(AtLeader):
 
 class AtGateway(AtLeader):
     route = "gateway"
+
+
+class DistantNodes(http_callers.TestCase):
+    """A shop that is far below capacity times out while the links between the nodes are slow."""
+
+    RATE = 400
+    TIMEOUT = 0.5
+
+    def check_recovery(self, round_trip):
+        self.cluster = self.new_cluster(3, election_timeout_ms=4000)
+        links = link.link_peer_ports(self.cluster, self.cluster.nodes)
+
+        def set_round_trip(seconds):
+            for each in links:
+                each.delay = seconds / 2
+
+        for each in links:
+            self.addCleanup(each.close)
+        self.cluster.start()
+        self.set_stock("1", 1_000_000)
+        set_round_trip(round_trip)
+        buyers, api = Buyers(self.cluster.leader().client_address), http_callers.NodeAPI()
+
+        async def slow_down():
+            await asyncio.sleep(3)
+            set_round_trip(0.7)
+            await asyncio.sleep(7)
+            set_round_trip(round_trip)
+            await asyncio.sleep(15)
+            return await buyers.offer([api.reserve(f"patient-{i}", "1") for i in range(200)], 10_000, timeout=30)
+
+        orders = [api.reserve(f"sale-{i}", "1") for i in range(30 * self.RATE)]
+        statuses, patient = buyers.run(buyers.offer(orders, self.RATE, timeout=self.TIMEOUT), slow_down())
+        self.assertIn(429, statuses[: 11 * self.RATE])
+        recovered = collections.Counter(statuses[25 * self.RATE :])
+        self.assertEqual(recovered[429], 0, recovered)
+        self.assertGreater(recovered[200], 0.9 * recovered.total(), recovered)
+        self.assertEqual(set(patient), {200})
+
+    def test_shedding_ends_at_2_ms(self):
+        self.check_recovery(0.002)
+
+    def test_shedding_ends_at_70_ms(self):
+        self.check_recovery(0.07)
+
+    def test_shedding_ends_at_180_ms(self):
+        self.check_recovery(0.18)
 
 
 if __name__ == "__main__":

@@ -10,15 +10,24 @@
 #define PATIENCE_MS 1000
 #define COMMIT_MS   50
 #define MAX_CALLS   200000
+#define MAX_CALLERS 30
 
 /* The server starts one call each millisecond, in order, and answers it COMMIT_MS later. It skips
- * calls whose callers have left. */
+ * calls whose callers have left. If `round_trip_ms` is set, it instead commits all started calls
+ * once per round trip, so a call waits for between one and two. */
 struct shop {
-    struct shedder shedder;
+    union {
+        struct shedder shedder;
+        struct shedder callers[MAX_CALLERS]; /* they take turns */
+    };
+    unsigned caller_count;
+    unsigned arrivals;
+    uint64_t round_trip_ms;
     uint64_t now_ms;
     uint64_t patience_ms;
     bool is_paused;
     struct {
+        struct shedder *caller;
         uint64_t arrived_ms;
         uint64_t answer_ms; /* 0 until it is started */
     } calls[MAX_CALLS];
@@ -34,6 +43,7 @@ struct shop {
 static int open_shop(void **state)
 {
     struct shop *shop = memory_zalloc(sizeof *shop);
+    shop->caller_count = 1;
     shop->now_ms = START_MS;
     shop->patience_ms = PATIENCE_MS;
     *state = shop;
@@ -49,8 +59,10 @@ static int close_shop(void **state)
 static void arrive(struct shop *shop, unsigned count)
 {
     for (unsigned i = 0; i < count; i++) {
-        if (shedder_admit(&shop->shedder, 0, shop->now_ms)) {
+        struct shedder *caller = &shop->callers[shop->arrivals++ % shop->caller_count];
+        if (shedder_admit(caller, 0, shop->now_ms)) {
             assert_true(shop->count < MAX_CALLS);
+            shop->calls[shop->count].caller = caller;
             shop->calls[shop->count++].arrived_ms = shop->now_ms;
         } else {
             shop->refused++;
@@ -63,12 +75,13 @@ static void serve(struct shop *shop)
     for (; shop->next_to_end < shop->count; shop->next_to_end++) {
         uint64_t waited_ms = shop->now_ms - shop->calls[shop->next_to_end].arrived_ms;
         uint64_t answer_ms = shop->calls[shop->next_to_end].answer_ms;
+        struct shedder *caller = shop->calls[shop->next_to_end].caller;
         if (waited_ms >= shop->patience_ms) {
             shop->timed_out++;
-            shedder_finish(&shop->shedder, SHEDDER_TIMED_OUT, waited_ms, shop->now_ms);
+            shedder_finish(caller, SHEDDER_TIMED_OUT, waited_ms, shop->now_ms);
         } else if (answer_ms != 0 && answer_ms <= shop->now_ms && !shop->is_paused) {
             shop->answered++;
-            shedder_finish(&shop->shedder, SHEDDER_ANSWERED, waited_ms, shop->now_ms);
+            shedder_finish(caller, SHEDDER_ANSWERED, waited_ms, shop->now_ms);
         } else {
             break;
         }
@@ -77,7 +90,9 @@ static void serve(struct shop *shop)
         shop->next_to_start = shop->next_to_end;
     }
     if (shop->next_to_start < shop->count && !shop->is_paused) {
-        shop->calls[shop->next_to_start++].answer_ms = shop->now_ms + COMMIT_MS;
+        uint64_t trip_ms = shop->round_trip_ms;
+        shop->calls[shop->next_to_start++].answer_ms =
+            shop->now_ms + (trip_ms == 0 ? COMMIT_MS : 2 * trip_ms - shop->now_ms % trip_ms);
     }
 }
 
@@ -150,6 +165,77 @@ static void shedding_ends_with_the_overload(void **state)
     run(shop, 80, 1000 + SHED_MEMORY_MS); /* the queue takes a second to drain */
     arrive(shop, 900);
     assert_int_equal(shop->refused, 0);
+}
+
+static void a_long_overload_has_no_timeouts(void **state)
+{
+    struct shop *shop = *state;
+    run(shop, 200, 4000);
+    for (unsigned i = 0; i < 12; i++) {
+        assert_sells_at_capacity(shop, 200);
+        assert_in_range(shop->shedder.in_flight, PATIENCE_MS / 4, PATIENCE_MS * 2 / 5);
+    }
+}
+
+static void many_callers_with_slow_commits_stay_within_their_timeout(void **state)
+{
+    struct shop *shop = *state;
+    shop->caller_count = MAX_CALLERS;
+    shop->round_trip_ms = 150;
+    run(shop, 50, 3000);
+    run(shop, 200, 10000);
+    shop->answered = shop->timed_out = 0;
+    run(shop, 200, 60000);
+    assert_in_range(shop->answered, 58000, 60200);
+    assert_int_equal(shop->timed_out, 0);
+}
+
+/* Returns a shop with a timeout of 500 ms that has been selling at 40 % of its capacity. */
+static struct shop *distant_shop(void **state, uint64_t round_trip_ms)
+{
+    close_shop(state);
+    open_shop(state);
+    struct shop *shop = *state;
+    shop->patience_ms = 500;
+    shop->round_trip_ms = round_trip_ms;
+    run(shop, 40, 10000);
+    assert_int_equal(shop->refused + shop->timed_out, 0);
+    return shop;
+}
+
+static void assert_shedding_ends(struct shop *shop, uint64_t round_trip_ms)
+{
+    assert_true(shop->refused > 0);
+    shop->round_trip_ms = round_trip_ms;
+    run(shop, 40, 10000);
+    shop->refused = shop->timed_out = 0;
+    run(shop, 40, 1);
+    assert_true(shop->shedder.sheds_until_ms <= shop->now_ms);
+    run(shop, 40, 60000);
+    assert_int_equal(shop->timed_out, 0);
+    arrive(shop, 200);
+    assert_int_equal(shop->refused, 0);
+}
+
+static const uint64_t ROUND_TRIPS_MS[] = {2, 70, 130, 180};
+
+static void shedding_ends_after_the_links_recover(void **state)
+{
+    for (size_t i = 0; i < 16; i++) {
+        struct shop *shop = distant_shop(state, ROUND_TRIPS_MS[i / 4]);
+        shop->round_trip_ms = 600;
+        run(shop, 40, 7000);
+        assert_shedding_ends(shop, ROUND_TRIPS_MS[i % 4]);
+    }
+}
+
+static void shedding_ends_after_an_overload_of_distant_nodes(void **state)
+{
+    for (size_t i = 0; i < 16; i++) {
+        struct shop *shop = distant_shop(state, ROUND_TRIPS_MS[i / 4]);
+        run(shop, 200, 7000);
+        assert_shedding_ends(shop, ROUND_TRIPS_MS[i % 4]);
+    }
 }
 
 static void a_lull_does_not_lower_the_capacity(void **state)
@@ -274,6 +360,10 @@ int main(void)
         TEST(an_overload_that_begins_in_a_pause_is_shed_later),
         TEST(a_short_stall_does_not_delay_shedding),
         TEST(shedding_ends_with_the_overload),
+        TEST(a_long_overload_has_no_timeouts),
+        TEST(many_callers_with_slow_commits_stay_within_their_timeout),
+        TEST(shedding_ends_after_the_links_recover),
+        TEST(shedding_ends_after_an_overload_of_distant_nodes),
         TEST(a_lull_does_not_lower_the_capacity),
         TEST(only_shedding_refuses_a_call_that_was_read_late),
         TEST(a_pause_is_not_shed),
