@@ -60,6 +60,9 @@ static void drop_connection(struct server_session *session)
 
 void call_policy_end_input(struct rpc_call *call)
 {
+    if (call->left_ms != 0) { /* rpc_call_set_policy has dropped it, and its handler will fail it */
+        return;
+    }
     observe_socket(call, true);
     if (call->left_ms != 0 && is_droppable(call)) {
         drop_connection(call->session);

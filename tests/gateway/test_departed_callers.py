@@ -24,6 +24,11 @@ def give_up(*connections):
         connection.close()
 
 
+def reset_on_close(*connections):
+    for connection in connections:
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+
+
 class AtLeader(http_callers.TestCase):
     size = 1
 
@@ -63,8 +68,7 @@ class AtLeader(http_callers.TestCase):
         orders = self.api.report_orders("till", "1")
         connections = [self.send(data) for data in (*orders, self.api.report_count("2", 7))]
         self.wait_for_metric("holdfast_calls", len(connections) + 1)  # and the request for the metrics
-        for connection in connections:  # a reset, which would cancel any other call
-            connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        reset_on_close(*connections)  # which would cancel any other call
         give_up(*connections, self.send(self.api.reserve("left", "1")))
         self.wait_for_metric(ABANDONED, 1)
         self.hold.unlink()
@@ -93,6 +97,22 @@ class AtLeader(http_callers.TestCase):
         self.wait_for_metric(ABANDONED, 1)
         self.assertEqual(self.call(self.api.reserve("later", "1")), 200)
         self.assertEqual(self.stock_of("1"), (10, 2))
+
+    def test_a_paused_server_takes_a_reset_for_a_departure(self):
+        self.set_stock("2", 10)
+        process = self.front.process
+        process.send_signal(signal.SIGSTOP)
+        try:
+            requests = [self.api.reserve(f"left-{i}", "1") for i in range(10)] + [self.api.set("1", 99)]
+            connections = [self.send(data) for data in (*requests, self.api.report_count("2", 7))]
+            reset_on_close(*connections)
+            give_up(*connections)
+        finally:
+            process.send_signal(signal.SIGCONT)
+        harness.wait_until(lambda: self.stock_of("2") == (7, 0), "the count is recorded")
+        self.wait_for_metric(ABANDONED, len(requests))
+        self.assertEqual(self.call(self.api.reserve("later", "1")), 200)
+        self.assertEqual(self.stock_of("1"), (10, 1))
 
 
 class AtFollower(AtLeader):
