@@ -60,7 +60,7 @@ static bool fill_block(struct csv_reader *csv, struct error *error)
         csv->block_len += (size_t)len;
     }
     csv->total_bytes += csv->block_len;
-    if (csv->total_bytes > LIMIT_CSV_BYTES) {
+    if (csv->total_bytes > LIMIT_CSV_BYTES && !csv->has_any_size) {
         return error_set(error, "the file exceeds the limit of %" PRIu64 " MiB of text",
                          LIMIT_CSV_BYTES >> 20);
     }
@@ -343,7 +343,7 @@ static enum csv_outcome read_next(struct csv_reader *csv, struct error *error)
     csv->record_len = 0;
     csv->field_start = 0;
     csv->spans_lines = false;
-    if (csv->line > CSV_LINES) {
+    if (csv->line > CSV_LINES && !csv->has_any_size) {
         error_set(error, "the file exceeds the limit of %u lines", CSV_LINES);
         return CSV_FAILED;
     }

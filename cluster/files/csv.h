@@ -29,11 +29,12 @@ struct csv_reader {
     text_source source;
     void *user;
     char separator;
-    /* The next three flags may be set after csv_open. has_escapes enables the C escapes \t, \n, \\
+    /* The next four flags may be set after csv_open. has_escapes enables the C escapes \t, \n, \\
      * and \", which databases use in dumps without a header. Any other backslash is literal. */
     bool has_escapes;
     bool is_unquoted;               /* treat all quotes as ordinary text */
     bool counts_records;            /* do not advance `line` for line breaks inside quotes */
+    bool has_any_size;              /* do not limit the size of the whole input */
     struct bytes field[CSV_FIELDS]; /* the fields of the current record */
     size_t field_count;
     uint64_t line;    /* the line on which the record begins, counted from 1 */

@@ -76,7 +76,7 @@ static bool read_more(struct json_lines *lines, struct error *error)
     input->len += (size_t)len;
     lines->total_bytes += (size_t)len;
     lines->at_end = len == 0;
-    return lines->total_bytes <= LIMIT_CSV_BYTES ||
+    return lines->total_bytes <= LIMIT_CSV_BYTES || lines->has_any_size ||
            error_set(error, "the file exceeds the limit of %" PRIu64 " MiB of text",
                      LIMIT_CSV_BYTES >> 20);
 }
@@ -95,7 +95,7 @@ static bool read_line(struct json_lines *lines, struct error *error)
             if (len > LIMIT_CSV_RECORD_BYTES) {
                 return refuse_long_line(error);
             }
-            if (lines->line == CSV_LINES) {
+            if (lines->line == CSV_LINES && !lines->has_any_size) {
                 return error_set(error, "the file exceeds the limit of %u lines", CSV_LINES);
             }
             lines->text = bytes_trim(bytes_of(left.data, len));

@@ -28,6 +28,7 @@ struct json_lines {
     size_t count;
     struct bytes text; /* the current line */
     uint64_t line;     /* the line number, counted from 1 */
+    bool has_any_size; /* may be set after json_lines_open, as in struct csv_reader */
 
     /* private */
     text_source source;

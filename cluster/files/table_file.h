@@ -49,6 +49,8 @@ struct table_form {
     const char *sheet; /* the sheet of a workbook; NULL selects the only one whose header fits */
     bool unquoted;     /* quotes are ordinary text */
     int decimal_mark;  /* enum decimal_mark (cell.h); if unknown, each column's values decide */
+    /* True if the caller keeps no rows, so that a text file may have any size. */
+    bool has_any_size;
 
     /* The last two members are outputs, and may be NULL. When a function refuses the file or a row,
      * it adds to `offered` the command-line options that would get past the error. table_file_next

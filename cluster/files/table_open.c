@@ -90,6 +90,7 @@ static bool begin_json(struct table_file *file, const struct table_layout *const
     /* The first object is also the first row, so start again from the beginning. */
     json_lines_close(json);
     json_lines_open(json, read_text, file);
+    json->has_any_size = file->form->has_any_size;
     return true;
 }
 
@@ -136,6 +137,7 @@ static void open_records(const struct table_file *file, struct csv_reader *csv, 
      * */
     csv->has_escapes = is_text && file->form->columns != NULL;
     csv->counts_records = !is_text;
+    csv->has_any_size = file->form->has_any_size;
     csv->is_unquoted = is_text && (file->form->unquoted || is_unquoted_export);
 }
 

@@ -76,7 +76,7 @@ bool history_position_read(const char *path, struct history_position *position, 
 {
     /* Read SKUs byte for byte, but strip the apostrophe that an export adds to protect them from
      * spreadsheets. */
-    const struct table_form form = {.exact_ids = true, .guarded_ids = true};
+    const struct table_form form = {.exact_ids = true, .guarded_ids = true, .has_any_size = true};
     struct table_file *file = table_file_open(path, columns, &form, error);
     *position = (struct history_position){0};
     bool is_read = file != NULL && take_rows(file, position, error);
