@@ -45,13 +45,13 @@ export async function refuseNewRecalls({ recalls = [] }, pairs) {
   }
 }
 
+/** @param {import('../messages.d.ts').LotStock} lot */
+export const isBlockedLot = ({ state }) => state === "RECALLED" || state === "EXPIRED";
+
 /** @param {Pair} pair @param {boolean} blocked */
 export function omittedLots({ row, lots = [] }, blocked) {
   return lots.filter(
-    ({ lot, quantity, state }) =>
-      quantity > 0 &&
-      (state === "RECALLED" || state === "EXPIRED") === blocked &&
-      !row.lots?.some((stated) => stated.lot === lot),
+    (each) => each.quantity > 0 && isBlockedLot(each) === blocked && !row.lots?.some(({ lot }) => lot === each.lot),
   );
 }
 

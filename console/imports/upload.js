@@ -63,7 +63,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {Stop[]} stops the first ones
  * @property {number} stopCount
  * @property {boolean} [hasWarehouses] the file says which warehouse its stock levels are in
- * @property {Record<string, boolean>} [net] the fields of SetStock that say what a feed's quantities leave out
+ * @property {{netOfConfirmed?: boolean, ordersUntil?: string}} [net] the fields of SetStock that say what a feed's quantities leave out
  * @property {boolean} [hasUnreadLots] the file has a lot column, but is not read by lot
  * @property {{line: number, sku: string, lot: string, isUnedited?: boolean}[]} [recalls] the lots that the file marks as recalled
  * @property {Stop[]} [unsellable] the stops that depend on the ledger

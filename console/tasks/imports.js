@@ -52,16 +52,20 @@ function reasonToSkip(pair) {
 
 /**
  * Returns what is to be applied, the rows that are skipped in whole or in part, by reason, and the questions to answer
- * first. A feed asks none, and skips those rows.
+ * first. A feed asks none. It skips those rows, or applies them with a warning.
  * @param {import('../imports/upload.js').Reading} reading @param {Pair[]} all
  */
 async function sortOut(reading, all) {
   const merged = [];
+  const warned = [];
   for (const { pair, problems } of all.map(mergeEdits)) {
     const reason = reasonToSkip(pair);
     const stop = reason ? undefined : await unsellableStop(reading, pair);
-    const refusal = stop && `the stock level ${withoutAdvice(stop.text)} (see More options)`;
-    merged.push({ pair, problems, stop, reason: reason ?? refusal });
+    const objection = stop && `the stock level ${withoutAdvice(stop.text)} (see More options)`;
+    merged.push({ pair, problems, stop, reason: reason ?? (stop?.isApplied ? undefined : objection) });
+    if (objection && stop.isApplied) {
+      warned.push({ row: pair.row, problem: objection });
+    }
   }
   const listed = merged.flatMap(({ pair, problems, reason }) =>
     (reason ? [reason] : problems).map((problem) => ({ row: pair.row, problem })),
@@ -69,6 +73,7 @@ async function sortOut(reading, all) {
   return {
     pairs: merged.filter(({ reason }) => !reason).map(({ pair }) => pair),
     skipped: groupBy(listed, ({ problem }) => problem),
+    warned: groupBy(warned, ({ problem }) => problem),
     stops: merged.flatMap(({ pair: { row }, stop }) =>
       stop && !row.asOf ? [{ ...stop, text: `line ${row.line}: "${row.sku}" ${stop.text}` }] : [],
     ),
@@ -202,7 +207,7 @@ async function planImport(form, data, onDone) {
   const all = await pairsOf(reading, data);
   await loadLots(all);
   await loadLaterMovements(all);
-  const { pairs, skipped, stops } = await sortOut(reading, all);
+  const { pairs, skipped, warned, stops } = await sortOut(reading, all);
   form.ask(reading, stops);
   refuseUnstockedPolicies(pairs);
   await refuseNewRecalls(reading, pairs);
@@ -235,6 +240,10 @@ async function planImport(form, data, onDone) {
       await limitCaution(entries),
       ...levelCautions(pairs),
       Object.keys(net ?? {}).length > 0 && "The units that the feed leaves out are added to these quantities.",
+      ...[...warned].map(
+        ([problem, some]) =>
+          `${counted(some.length, "row is", "rows are")} applied, although ${problem}. Skipping could leave more units on sale. Lines: ${linesText(some)}.`,
+      ),
       ...omissions,
       unreadAvailable(reading),
       !hasItems() && "This import cannot be undone, because that needs ledger version 4.",

@@ -10,7 +10,7 @@ from test_files import NewNode, Uploading
 
 import harness  # isort: skip
 from edited_exports import Shop  # isort: skip
-from unsellable_files import FILES, ZERO  # isort: skip
+from unsellable_files import FEEDS, FILES, ZERO  # isort: skip
 
 setUpModule = test_files.setUpModule  # noqa: N816
 LOTS = b"sku,lot,expires,on_hand\nMILK,L1,2020-01-31,10\nMILK,L2,2099-02-27,5\n"
@@ -297,6 +297,26 @@ class Unsellable(NewNode, Exporting):
         self.preview("1 row is skipped", FILES[0].message)
         self.apply()
         self.assertEqual(self.levels("available"), {"KNOWN": 6, "OK": 7, "X": 1})
+
+    def test_a_feed_applies_a_row_that_does_not_raise_the_stock(self):
+        self.open_console()
+        for feed in FEEDS:
+            with self.subTest(feed.content):
+                self.holdfast("import", "-", stdin=feed.stock.encode())
+                for line in feed.before:
+                    self.holdfast(*line.split())
+                self.start_import(feed.content)
+                for option, value in test_files.entries_of(feed.options):
+                    self.set_option(option, value)
+                self.enter_now("asOf")
+                for line in feed.after:
+                    self.holdfast(*line.split())
+                self.preview(
+                    "applied, although the stock level has units", "skipped, because the stock level has units"
+                )
+                self.apply()
+                available = {row["sku"]: row["available"] for row in self.rows("stock", "list", "-o", "json")}
+                self.assertEqual({sku: available[sku] for sku in feed.available}, feed.available)
 
     def test_a_feed_whose_units_were_withheld_at_its_time(self):
         self.holdfast("import", "-", stdin=LOTS)

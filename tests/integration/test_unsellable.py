@@ -7,7 +7,7 @@ import subprocess
 
 import harness
 from import_case import REFUSED, FeedCase, text_of
-from unsellable_files import FILES, HEALTHY
+from unsellable_files import FEEDS, FILES, HEALTHY
 
 
 class Files(FeedCase):
@@ -117,6 +117,41 @@ class Files(FeedCase):
         self.assert_stops(json.dumps(row), "use --marks", "--overwrite")
         self.load(json.dumps(row), "--overwrite", "--marks")
         self.assertEqual((self.levels(), self.levels("available")), ({"A": 14}, {"A": 10}))
+
+
+class SoldOut(FeedCase):
+    def test_a_feed_lowers_the_stock_and_the_named_option_corrects_it(self):
+        for number, file in enumerate(FILES):
+            with self.subTest(file.content):
+                content = file.content.replace("X,", f"X{number},").replace("OK,", f"OK{number},")
+                self.stock("set", f"X{number}", 100)
+                as_of = ("--as-of", self.moment())
+                self.assertEqual(self.agreed(content, *as_of, status=REFUSED), {"created": 1, "changed": 1})
+                self.assertEqual(self.levels()[f"X{number}"], max(10, file.available))
+                messages = self.load(content, *as_of, status=REFUSED)
+                self.assertRegex(messages, f"(?s){file.message}.*1 such row was applied anyway")
+                self.load(content, *as_of, *file.options)
+                self.assertEqual(self.levels("available")[f"X{number}"], file.available)
+
+    def test_a_row_is_compared_with_the_level_at_its_time(self):
+        for feed in FEEDS:
+            with self.subTest(feed.content):
+                self.load(feed.stock)
+                for line in feed.before:
+                    self.holdfast(*line.split())
+                as_of = self.moment()
+                for line in feed.after:
+                    self.holdfast(*line.split())
+                messages = self.load(feed.content, "--as-of", as_of, *feed.options, status=REFUSED)
+                self.assertEqual(messages.count("would go on sale"), len(feed.available), messages)
+                self.assertIn(f"{sum(sku.startswith('UP') for sku in feed.available)} refused", messages)
+                available = self.levels("available")
+                self.assertEqual({sku: available[sku] for sku in feed.available}, feed.available)
+
+    def test_the_advice_keeps_the_units_that_a_feed_leaves_out(self):
+        feed = ("sku,on_hand,damaged\nA,3,1\n", "--as-of", "now", "--net-of")
+        self.assertIn("use --net-of confirmed,unsellable", self.load(*feed, "confirmed", status=REFUSED))
+        self.load(*feed, "confirmed,unsellable")
 
 
 class OtherStops(FeedCase):

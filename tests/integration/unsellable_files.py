@@ -53,3 +53,46 @@ HEALTHY = [
     "source_code,sku,status,quantity\ndefault,X,1,10\ndefault,SOLD,0,0\n",
     "sku,lot,expires,on_hand\nX,L1,2099-01-31,5\nX,,,5\nOK,,,7\n",
 ]
+
+
+@dataclasses.dataclass(frozen=True)
+class Feed:
+    """The ledger has `stock`. `before` and `after` are commands around the feed's time. Its rows are all reported."""
+
+    stock: str
+    content: str
+    available: dict[str, int]
+    options: Sequence[str] = ()
+    before: Sequence[str] = ()
+    after: Sequence[str] = ()
+
+
+# The rows of the SKUs that begin with UP would raise the stock on sale, and are refused. The others are applied.
+FEEDS = [
+    Feed(
+        "sku,on_hand\nLOW,100\nSAME,3\nUP,2\nSOLD,10\nUP-RECEIVED,10\nSHORT,10\nSAFE,10\n",
+        "sku,on_hand,damaged,safety_stock\nLOW,3,1,\nSAME,3,1,\nUP,3,1,\nSOLD,8,1,\nUP-RECEIVED,12,1,\nSHORT,9,1,\nSAFE,11,1,5\n",
+        {"LOW": 3, "SAME": 3, "UP": 2, "SOLD": 3, "UP-RECEIVED": 15, "SHORT": 0, "SAFE": 6},
+        after=("order sell a SOLD=5 SHORT=14 --force", "stock adjust UP-RECEIVED +5 --reason RECEIVE"),
+    ),
+    Feed(
+        "sku,on_hand\nUP-NET,10\nNET,10\n",
+        "sku,on_hand,damaged\nUP-NET,8,1\nNET,8,1\n",
+        {"UP-NET": 6, "NET": 4},
+        ("--net-of", "confirmed"),
+        before=("order reserve b UP-NET=4 --confirm",),
+        after=("order deduct b", "order reserve c NET=4 --confirm"),
+    ),
+    Feed(
+        "sku,on_hand\nMARKED,10\nUP-MARKED,10\n",
+        "sku,on_hand,damaged,status\nMARKED,12,5,blocked\nUP-MARKED,12,1,blocked\n",
+        {"MARKED": 7, "UP-MARKED": 10},
+        ("--marks",),
+    ),
+    Feed(
+        "sku,lot,expires,on_hand\nOLD,,,10\nUP-LOT,L1,2020-01-31,30\nUP-LOT,L2,2099-01-31,1\n",
+        "sku,lot,expires,on_hand,damaged\nOLD,L1,2020-01-31,9,0\nOLD,L2,2099-01-31,3,1\nUP-LOT,L1,2020-01-31,2,0\n"
+        "UP-LOT,L2,2099-01-31,5,1\n",
+        {"OLD": 3, "UP-LOT": 1},
+    ),
+]

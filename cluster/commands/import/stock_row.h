@@ -55,6 +55,8 @@ struct stock_row {
     /* True if only the earliest expiry date of the units has passed, and none is shown as marked.
      */
     bool is_partly_expired : 1;
+    /* True if a feed applies the row although it shows units that are not for sale. */
+    bool sells_unsellable : 1;
     bool is_refused : 1; /* the row is refused without being sent */
     bool is_merged : 1;  /* edits_merge has reduced the row to its edits */
     /* True if an export's row is applied whole, because its level is missing or is_created. In a

@@ -9,7 +9,7 @@
 #include "commands/import/stock_file/exported_rows.h"
 #include "commands/import/stock_file/unsellable.h"
 #include "edits.h"
-#include "later_changes.h"
+#include "feed_gain.h"
 
 struct comparison {
     const struct import *import;
@@ -138,19 +138,34 @@ static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *
     return true;
 }
 
-/* Units that were written off or repaired after a feed's time were still withheld at that time.
- * Returns false after reporting a failed call. */
-static bool recheck_at_feed_time(const struct comparison *run, const struct stock_row *row,
-                                 const hf_v1_stock *stock, bool *would_sell)
+static void refuse_unsellable(struct comparison *run, size_t number)
 {
+    stock_list_row(run->list, number)->is_refused = true;
+    unsellable_add_error(run->import, run->list, number,
+                         run->list->is_feed ? run->refused : &run->stops);
+}
+
+/* Repeats the check with the stock level at the feed's time, when units that have since been
+ * written off or repaired were still withheld. Returns false after reporting a failed call. */
+static bool check_feed_row(struct comparison *run, size_t number, const hf_v1_stock *stock)
+{
+    struct stock_row *row = stock_list_row(run->list, number);
     struct later_changes later = {.is_optional = true};
     bool good =
+        stock->updated_at_ms <= row->as_of_ms ||
         later_changes_read(&later, run->import->cli, stock, row->as_of_ms, stock->last_index);
     hf_v1_stock past = *stock;
     past.damaged -= later.damaged;
     past.inspection -= later.inspection;
     past.blocked -= later.blocked;
-    *would_sell = unsellable_would_sell(run->import, run->list, row, &past);
+    bool is_gain = false;
+    if (good && unsellable_would_sell(run->import, run->list, row, &past)) {
+        good = feed_gain_find(run->import, run->list, number, stock, &later, &is_gain);
+        row->sells_unsellable = !is_gain;
+    }
+    if (is_gain) {
+        refuse_unsellable(run, number);
+    }
     later_changes_free(&later);
     return good;
 }
@@ -158,22 +173,15 @@ static bool recheck_at_feed_time(const struct comparison *run, const struct stoc
 /* Returns false after reporting a failed call. */
 static bool check_unsellable(struct comparison *run, size_t number, const hf_v1_stock *stock)
 {
-    struct stock_row *row = stock_list_row(run->list, number);
-    struct error text;
-    bool would_sell =
-        !row->lacks_quantity && !row->is_refused &&
-        unsellable_would_sell(run->import, run->list, row, row->is_created ? NULL : stock);
-    bool has_changed = run->list->is_feed && stock != NULL && stock->updated_at_ms > row->as_of_ms;
-    if (would_sell && has_changed && !recheck_at_feed_time(run, row, stock, &would_sell)) {
-        return false;
-    }
-    if (!would_sell) {
+    const struct stock_row *row = stock_list_row(run->list, number);
+    if (row->lacks_quantity || row->is_refused ||
+        !unsellable_would_sell(run->import, run->list, row, row->is_created ? NULL : stock)) {
         return true;
     }
-    row->is_refused = true;
-    unsellable_describe(run->import, run->list, row->unsellable_cause, &text, NULL);
-    stock_list_add_error(run->list, run->import, run->list->is_feed ? run->refused : &run->stops,
-                         number, "%s", text.text);
+    if (run->list->is_feed && stock != NULL) {
+        return check_feed_row(run, number, stock);
+    }
+    refuse_unsellable(run, number);
     return true;
 }
 

@@ -21,6 +21,7 @@ static void add_row(struct later_changes *changes, const hf_v1_history_row *row)
     changes->damaged += row->damaged_change;
     changes->inspection += row->inspection_change;
     changes->blocked += row->blocked_change;
+    changes->confirmed += row->confirmed_after - row->confirmed_before;
     changes->unassigned += row->on_hand_change;
     for (size_t i = 0; i < row->lots_count; i++) {
         uint32_t previous_count = changes->lots.count;
@@ -47,6 +48,7 @@ bool later_changes_read(struct later_changes *changes, struct cli *cli, const hf
         hf_verdict verdict = CLI_CALL(cli, hf_v1_list_history(cli->client, &list, NULL, &page));
         hf_free(previous);
         if (verdict == HF_DENIED && changes->is_optional) {
+            changes->is_unknown = true;
             break;
         }
         if (verdict != HF_OK) {

@@ -11,11 +11,13 @@
 #include "cli/cli.h"
 
 struct later_changes {
-    bool is_optional; /* input: if the user may not read the history, there are no movements */
+    bool is_optional; /* input: it is no failure if the user may not read the history */
+    bool is_unknown;  /* the user may not read it */
     int64_t total;
     int64_t damaged;
     int64_t inspection;
     int64_t blocked;
+    int64_t confirmed;
     int64_t unassigned;
     struct id_table lots;
     struct buffer units; /* an int64_t for each of `lots` */

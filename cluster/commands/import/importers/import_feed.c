@@ -8,9 +8,10 @@
  * A "mark" records that units are damaged or in inspection. A "shortfall" is the amount by which a
  * stock level is below zero. A "missing" stock level exists in the ledger but not in the file.
  *
- * The exit status is 1 if the ledger version is too old, a safeguard of missing_levels.h fails, or
- * the ledger refuses a row. It is 3 or 4 if the cluster does not answer. A row that is older than
- * the newest observation is not a failure, because feeds may arrive out of order.
+ * The exit status is 1 if the ledger version is too old, a safeguard of missing_levels.h fails, a
+ * row is refused, or a row sells units that it shows as not for sale. It is 3 or 4 if the cluster
+ * does not answer. A row that is older than the newest observation is not a failure, because feeds
+ * may arrive out of order.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -22,6 +23,7 @@
 #include "commands/import/lots/lot_records.h"
 #include "commands/import/missing_levels.h"
 #include "commands/import/predict/predict_lots.h"
+#include "commands/import/stock_file/unsellable.h"
 #include "output/readable.h"
 
 /* ---- sending ---- */
@@ -356,6 +358,30 @@ static void warn_if_unapplied(const struct feed *feed, size_t file_rows)
     }
 }
 
+/* Reports the rows that were applied although they show units that are not for sale. */
+static void report_unsellable(const struct feed *feed)
+{
+    const struct import *import = feed->import;
+    struct line_errors rows = {0};
+    char count[READABLE_BYTES];
+    for (size_t i = 0; feed->list->has_unsellable && i < stock_list_count(feed->list); i++) {
+        if (stock_list_row(feed->list, i)->sells_unsellable && feed->outcomes[i] != FEED_REFUSED &&
+            feed->outcomes[i] != FEED_STALE) {
+            unsellable_add_error(import, feed->list, i, &rows);
+        }
+    }
+    if (rows.count > 0) {
+        line_errors_print(import->cli, &rows);
+        cli_fail(import->cli, EXIT_CODE_REFUSED,
+                 "%s such %s %s applied anyway, because a refusal could leave more units on sale; "
+                 "import the file again with one of the named options",
+                 readable_number((int64_t)rows.count, count),
+                 readable_plural(rows.count, "row", "rows"),
+                 import->dry_run ? "would be" : readable_plural(rows.count, "was", "were"));
+    }
+    line_errors_free(&rows);
+}
+
 void import_feed(const struct import *import, struct stock_list *list, struct line_errors *refused)
 {
     struct feed feed = {.import = import, .list = list, .refused = *refused};
@@ -382,6 +408,7 @@ void import_feed(const struct import *import, struct stock_list *list, struct li
     if (is_done) {
         print_summary(&feed, file_rows, (double)(clock_now_ns() - start_ns) / 1e9);
         warn_if_unapplied(&feed, file_rows);
+        report_unsellable(&feed);
     }
     warn_of_removed_marks(import, feed.removed_marks, advice_on_removed_marks(&feed));
     import_report_unapplied(import, &feed.refused, feed.awaiting_approval);

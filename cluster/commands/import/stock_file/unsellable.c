@@ -277,9 +277,13 @@ void unsellable_describe(const struct import *import, const struct stock_list *l
     struct buffer advice = {0};
     if (cause == UNSELLABLE_MARKS) {
         remedies_add(remedies, "marks", NULL);
-        buffer_printf(&advice, "; to mark them, use --marks%s",
-                      list->is_feed ? "; if the quantity leaves them out, use --net-of unsellable"
-                                    : "");
+        buffer_printf(&advice, "; to mark them, use --marks");
+        if (list->is_feed && !list->lots.columns.is_by_lot) { /* which excludes --net-of */
+            buffer_printf(&advice, "; if the quantity leaves them out, use --net-of %sunsellable",
+                          import->net.backordered ? "backordered,"
+                          : import->net.confirmed ? "confirmed,"
+                                                  : "");
+        }
     } else {
         remedies_add(remedies, "zero-unsellable", NULL);
         buffer_printf(&advice, "; to import such rows as 0, use --zero-unsellable");
@@ -292,4 +296,12 @@ void unsellable_describe(const struct import *import, const struct stock_list *l
               heading, kinds[cause], (int)advice.len, (const char *)advice.data,
               remedy_word(bytes_of_string(heading)).text);
     buffer_free(&advice);
+}
+
+void unsellable_add_error(const struct import *import, const struct stock_list *list, size_t row,
+                          struct line_errors *line_errors)
+{
+    struct error text;
+    unsellable_describe(import, list, stock_list_row(list, row)->unsellable_cause, &text, NULL);
+    stock_list_add_error(list, import, line_errors, row, "%s", text.text);
 }

@@ -2,9 +2,9 @@
  * unsellable.h - keeps an import from selling units that its file shows as not for sale.
  *
  * Reading records such units in each row. Before anything is sent, they are compared with those
- * that the ledger already withholds. If the file shows more, a stock list stops, and a feed refuses
- * only that stock level, because stale quantities oversell too. console/imports/unsellable.js makes
- * the same comparison.
+ * that the ledger already withholds. If the file shows more, a stock list stops. A feed reports
+ * only that stock level, and refuses its row only if that leaves less on sale (edits/feed_gain.h),
+ * because stale quantities oversell too. console/imports/unsellable.js makes the same comparison.
  */
 #ifndef CLUSTER_UNSELLABLE_H
 #define CLUSTER_UNSELLABLE_H
@@ -26,5 +26,8 @@ bool unsellable_would_sell(const struct import *import, const struct stock_list 
 void unsellable_describe(const struct import *import, const struct stock_list *list,
                          enum unsellable_cause cause, struct error *text,
                          struct remedies *remedies);
+/* Adds that explanation for a row. */
+void unsellable_add_error(const struct import *import, const struct stock_list *list, size_t row,
+                          struct line_errors *line_errors);
 
 #endif

@@ -1,0 +1,19 @@
+/*
+ * feed_gain.h - finds out whether a feed's row would leave more units on sale than its stock level
+ * has without it. console/imports/unsellable.js has the same rule.
+ *
+ * The ledger adds later movements to the row, so it is compared with the stock level at its time.
+ */
+#ifndef CLUSTER_FEED_GAIN_H
+#define CLUSTER_FEED_GAIN_H
+
+#include "commands/import/stock_list.h"
+#include "later_changes.h"
+
+/* Sets *is_certain if the row would leave more on sale, even if all that is unknown lowers the
+ * result. `later` has the movements since the row's time. Returns false after reporting a failed
+ * call. */
+bool feed_gain_find(const struct import *import, const struct stock_list *list, size_t number,
+                    const hf_v1_stock *stock, const struct later_changes *later, bool *is_certain);
+
+#endif
