@@ -19,7 +19,7 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     install: { type: "string" },
-    medusa: { type: "string", default: "2.23.1" },
+    medusa: { type: "string", default: "2.25.11" },
     mode: { type: "string", multiple: true },
     only: { type: "string" },
     day: { type: "string" },

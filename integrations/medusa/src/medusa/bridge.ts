@@ -18,6 +18,7 @@ import { beginReceipt } from "../stock/returns";
 import { restoreUsedUp } from "../stock/runs";
 import { confirmReservations, settleReservations, settleShipments } from "../stock/settle";
 import { messageOf, openShop, StockError, type Options, type Shop } from "../stock/shop";
+import { allowingBackorders, restoreBackorderFlags } from "./backorders";
 import {
   databaseOf,
   utils,
@@ -26,14 +27,15 @@ import {
   type EntityManager,
   type LevelUpdate,
   type MessageAggregator,
+  type ReservationInput,
 } from "./framework";
 import { overlay, setQuantities, sum, type Entity, type Row } from "./overlay";
 import { reasonOf, Workflows, type Adjustment } from "./workflows";
 
 /** Which reservations the first argument of a method selects. */
 export type Selection = Column | "new" | "updates";
-/** A call of Medusa's own method that still lacks its context. */
-export type Call = (context: Context) => Promise<unknown>;
+/** A call of Medusa's own method that still lacks its context. `first` replaces its first argument. */
+export type Call = (context: Context, first?: unknown) => Promise<unknown>;
 /** Calls a public method of Medusa's own service. */
 type Medusa = (method: string, ...args: unknown[]) => Promise<unknown>;
 /** `flush` writes the changes that Medusa has made so far, so that queries on `transaction` see them. */
@@ -178,12 +180,16 @@ export class Bridge {
       if (cause.compensates === true && selects === "updates") {
         await restoreUsedUp(transaction, run, before);
       }
-      const result = await call(context);
+      const writes = selects === "new" || selects === "updates";
+      const inputs = (writes ? [argument].flat() : []) as ReservationInput[];
+      const result = await call(context, writes ? allowingBackorders(argument) : argument);
       await flush();
-      if (selects === "new" || selects === "updates") {
+      const created = selects === "new" ? idsOf(result) : [];
+      if (writes) {
+        const stored = inputs.map((input, index) => ({ ...input, id: created[index] ?? input.id }));
+        await restoreBackorderFlags(transaction, stored, before);
         await this.#reload("listReservationItems", result, context);
       }
-      const created = selects === "new" ? idsOf(result) : [];
       return [result, created, await recordChanges(this.shop, transaction, before, created, cause, run)] as const;
     });
     if (outer.transactionManager !== undefined) {

@@ -46,14 +46,19 @@ export interface Container {
 /** Medusa's own inventory service. service.ts lists the public methods that it wraps. */
 export declare class InventoryService {
   constructor(container: Container, options: unknown, declaration: unknown);
-  /** The only private method that this package depends on. */
-  ensureInventoryLevels(data: unknown, options: unknown, context: Context): Promise<unknown>;
 }
 
 export interface LevelUpdate {
   inventory_item_id: string;
   location_id: string;
   stocked_quantity?: unknown;
+}
+
+/** An element of the first argument of createReservationItems or updateReservationItems. */
+export interface ReservationInput {
+  id: string;
+  inventory_item_id?: string;
+  allow_backorder?: boolean | null;
 }
 
 type MigrationScript = (options: {
@@ -89,7 +94,7 @@ export function inventoryPath(name: string): string {
 
 /** The error for a release of Medusa that lacks something. Running without it would bypass Holdfast. */
 export function incompatible(missing: string, cause?: unknown): Error {
-  const fix = "Install a release from 2.21 to 2.23, or a newer @holdfast/medusa";
+  const fix = "Install a release from 2.21 to 2.25, or a newer @holdfast/medusa";
   return new Error(`This release of Medusa has no ${missing}, which @holdfast/medusa needs. ${fix}.`, { cause });
 }
 

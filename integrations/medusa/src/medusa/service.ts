@@ -50,7 +50,6 @@ const WRITES: Record<string, [selects: Selection, context: number]> = {
 };
 
 const OTHER_METHODS = [
-  "ensureInventoryLevels",
   "createInventoryLevels",
   "updateInventoryLevels",
   "adjustInventory",
@@ -69,7 +68,8 @@ function baseMethod(name: string): Method {
 
 /** Returns a call of Medusa's own method, whose context is supplied later. */
 function callOf(service: HoldfastInventoryService, name: string, args: unknown[], position: number): Call {
-  return (context) => baseMethod(name).apply(service, Object.assign([...args], { [position]: context }));
+  return (context, first = args[0]) =>
+    baseMethod(name).apply(service, Object.assign([...args], { 0: first, [position]: context }));
 }
 
 export class HoldfastInventoryService extends Base {
@@ -111,11 +111,6 @@ export class HoldfastInventoryService extends Base {
         return this.holdfast.changeReservations(selects, args[0], args[position] ?? {}, call);
       };
     }
-  }
-
-  /** Checks only that the levels exist. Medusa would also compare the quantity with its copy. */
-  override ensureInventoryLevels(data: unknown, _options: unknown, context: Context): Promise<unknown> {
-    return super.ensureInventoryLevels(data, undefined, context);
   }
 
   createInventoryLevels(input: unknown, context: Context = {}): Promise<unknown> {
