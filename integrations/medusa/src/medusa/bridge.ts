@@ -11,7 +11,7 @@ import {
   type Quantities,
   type QuantityMap,
 } from "../stock/levels";
-import { findLevels } from "../stock/links";
+import { findLevels, lockLevels } from "../stock/links";
 import type { Reservation } from "../stock/plan";
 import { lockReservations, recordChanges, type Column } from "../stock/reservations";
 import { beginReceipt } from "../stock/returns";
@@ -62,6 +62,25 @@ function showQuantities(result: unknown, quantities: QuantityMap): void {
   }
 }
 
+/**
+ * Runs a method of Medusa that changes levels of these items. Medusa 2.25 waits only 3 s for a row lock, but a
+ * transaction keeps its locks while it waits for Holdfast to elect a leader. So the levels are locked before Medusa sets
+ * that limit, and the limit is removed before the module locks its holds.
+ */
+async function withLevelsLocked(
+  transaction: Database,
+  itemIds: (string | undefined)[],
+  call: () => Promise<unknown>,
+): Promise<unknown> {
+  await lockLevels(
+    transaction,
+    itemIds.filter((id) => id !== undefined),
+  );
+  const result = await call();
+  await transaction.query("set local lock_timeout to default");
+  return result;
+}
+
 /** Collects events but looks empty, so that Medusa does not emit them for a change that Holdfast may still refuse. */
 function withheld(events: MessageAggregator): MessageAggregator {
   return {
@@ -108,7 +127,8 @@ export class Bridge {
   }
 
   async updateLevels(input: unknown, outer: Context, call: Call): Promise<unknown> {
-    const updates = ([input].flat() as LevelUpdate[]).flatMap(
+    const inputs = [input].flat() as LevelUpdate[];
+    const updates = inputs.flatMap(
       ({ inventory_item_id: itemId, location_id: locationId, stocked_quantity: stocked }) =>
         stocked === undefined ? [] : [{ itemId, locationId, stocked: numberOf(stocked) }],
     );
@@ -117,7 +137,8 @@ export class Bridge {
       await this.#translated(settleShipments(this.shop, itemIds));
     }
     const [result, unheld] = await this.#transaction(outer, async (context, transaction, flush) => {
-      const result = await call(context);
+      const itemIds = inputs.map(({ inventory_item_id: itemId }) => itemId);
+      const result = await withLevelsLocked(transaction, itemIds, () => call(context));
       await flush();
       await this.#reload("listInventoryLevels", result, context);
       // If the update links a level that the import skipped, its reservations need holds too.
@@ -144,12 +165,12 @@ export class Bridge {
     const deferred = this.#workflows.defer(outer, adjustments);
     const reason = reasonOf(outer);
     const returnId = reason === "RETURN" ? outer.holdfastSubject : undefined;
+    const itemIds = adjustments.map(({ inventoryItemId }) => inventoryItemId);
     if (returnId !== undefined && outer.transactionManager === undefined) {
-      const itemIds = adjustments.map(({ inventoryItemId }) => inventoryItemId);
       await this.#translated(settleShipments(this.shop, itemIds));
     }
     return this.#transaction(outer, async (context, transaction, flush) => {
-      const result = await call(context);
+      const result = await withLevelsLocked(transaction, itemIds, () => call(context));
       await flush();
       const levels = await findLevels(transaction, idsOf(result));
       if (deferred) {
@@ -182,7 +203,9 @@ export class Bridge {
       }
       const writes = selects === "new" || selects === "updates";
       const inputs = (writes ? [argument].flat() : []) as ReservationInput[];
-      const result = await call(context, writes ? allowingBackorders(argument) : argument);
+      const itemIds = [...before.map(({ itemId }) => itemId), ...inputs.map(({ inventory_item_id: itemId }) => itemId)];
+      const first = writes ? allowingBackorders(argument) : argument;
+      const result = await withLevelsLocked(transaction, itemIds, () => call(context, first));
       await flush();
       const created = selects === "new" ? idsOf(result) : [];
       if (writes) {

@@ -149,7 +149,7 @@ export function setLevels(shop: Shop, db: Database, levels: Level[]): Promise<Qu
 
 /**
  * Sets the levels that have an update, and reads the others. Their own `stocked` is the copy, and may be refreshed. An
- * update of a level that was not imported creates it.
+ * update of a level that was not imported creates it. The levels must be locked, so that no units are packed meanwhile.
  */
 export async function updateLevels(
   shop: Shop,
@@ -159,8 +159,7 @@ export async function updateLevels(
 ): Promise<QuantityMap> {
   const keyOf = ({ itemId, locationId }: (typeof updates)[number]): string => `${itemId}:${locationId}`;
   const wanted = new Map(updates.map((update) => [keyOf(update), update.stocked]));
-  // The packed units must not change now. They must not include shipped ones either, whose Deduct the set will offset.
-  await transaction.query("select from inventory_level where id = any(?) order by id for update", ids);
+  // The packed units must not include shipped ones, whose Deduct the set will offset.
   await recordShipments(
     transaction,
     updates.map(({ itemId }) => itemId),

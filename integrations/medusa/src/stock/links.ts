@@ -50,6 +50,14 @@ export function findLevels(db: Database, ids: string[], itemIds: string[] = []):
   return selectLevels(db, "(l.id = any(?) or l.inventory_item_id = any(?))", ids, itemIds);
 }
 
+/** Locks all levels of these items. The order is Medusa's: by id, and after the reservations. */
+export async function lockLevels(transaction: Database, itemIds: string[]): Promise<void> {
+  await transaction.query(
+    "select from inventory_level where inventory_item_id = any(?) and deleted_at is null order by id for update",
+    itemIds,
+  );
+}
+
 export function allLevels(db: Database): AsyncGenerator<Level[]> {
   return pages((after) => selectLevels(db, "l.id > ? order by l.id limit ?", after, PAGE));
 }
