@@ -1,6 +1,15 @@
 /** @holdfast/medusa: an inventory module for Medusa that keeps stock in Holdfast. */
 import { join } from "node:path";
-import { checkWorkflows, databaseOf, findStep, inventoryPath, utils, type EntityManager } from "./medusa/framework";
+import {
+  checkEngine,
+  checkWorkflows,
+  databaseOf,
+  findStep,
+  inventoryPath,
+  utils,
+  type Configuration,
+  type EntityManager,
+} from "./medusa/framework";
 import { HoldfastInventoryService } from "./medusa/service";
 import { passSubjects } from "./medusa/subjects";
 import { WORKFLOWS } from "./medusa/workflows";
@@ -13,10 +22,16 @@ const medusaTables = { moduleName, pathToMigrations: inventoryPath("migrations")
 const ownTables = { moduleName, pathToMigrations: join(__dirname, "migrations") };
 const { buildMigrationScript, buildRevertMigrationScript } = utils.ModulesSdkUtils;
 
+interface LoaderContainer {
+  resolve(name: "manager"): EntityManager;
+  resolve(name: "configModule"): Configuration | undefined;
+}
+
 /** This is a loader because Medusa ignores the errors of a module's start hook. */
-async function checkInstallation({ container }: { container: { resolve(name: "manager"): EntityManager } }) {
+async function checkInstallation({ container }: { container: LoaderContainer }): Promise<void> {
   checkWorkflows(WORKFLOWS);
   passSubjects(findStep);
+  checkEngine(container.resolve("configModule") ?? {});
   await checkTables(databaseOf(container.resolve("manager").getKnex()));
 }
 

@@ -117,6 +117,23 @@ export function checkWorkflows(names: string[]): void {
   }
 }
 
+/** The part of medusa-config that names the workflow engine. defineConfig has applied the feature flags to it. */
+export interface Configuration {
+  modules?: { workflows?: { resolve?: unknown } };
+}
+
+/**
+ * Throws for the optional engine of Medusa 2.25. It does not run the handlers that subjects.ts wraps, and keeps no
+ * records in workflow_execution, so checkouts.ts would take finished checkouts for interrupted ones.
+ */
+export function checkEngine({ modules }: Configuration): void {
+  const engine = modules?.workflows?.resolve;
+  if (engine === "@medusajs/medusa/workflows" || engine === "@medusajs/workflows") {
+    const fix = "Turn the feature flag workflow_engine_v2 off, and use the in-memory or the Redis workflow engine";
+    throw new Error(`@holdfast/medusa does not support the workflow engine ${engine}. ${fix}.`);
+  }
+}
+
 /** Returns the handler of a step from Medusa's registry of loaded workflows. */
 export function findStep(workflow: string, name: string): Step {
   const { WorkflowManager } = load("@medusajs/framework/orchestration") as {
