@@ -6,7 +6,8 @@ import { releaseAbandoned } from "../dist/stock/checkouts.js";
 import { PAGE } from "../dist/stock/database.js";
 import { ADD_IDENTITY, DROP_IDENTITY } from "../dist/stock/schema.js";
 import { settleDue } from "../dist/stock/settle.js";
-import { at, insert, testShop } from "./fixture.mjs";
+import { startWorker } from "../dist/stock/worker.js";
+import { at, insert, testShop, until } from "./fixture.mjs";
 
 const ENVIRONMENT = { HOLDFAST_ENDPOINTS: "127.0.0.1:1" };
 
@@ -98,6 +99,41 @@ for (const [origin, statements] of Object.entries({
     assert.deepEqual(await shop.stock("TEAPOT"), [10, 1, 1]);
   });
 }
+
+test("a database that is published for logical replication can be adopted", async (context) => {
+  const shop = await testShop(context);
+  await shop.db.query("update holdfast_database set system_identifier = '1'");
+  await shop.db.query("create publication everything for all tables");
+  context.after(() => shop.db.query("drop publication everything"));
+  assert.equal((await run(shop, "adopt")).status, 0);
+  assert.deepEqual(await run(shop, "compare"), { status: 0, output: "No differences." });
+});
+
+test(
+  "a worker reports a move that follows an outage, and resumes after adopt",
+  { timeout: 60_000 },
+  async (context) => {
+    const shop = await testShop(context);
+    await shop.addLevel("TEAPOT", 10);
+    await shop.reserve("deleted", "TEAPOT", 3);
+    await shop.commit(["deleted"], "delete from reservation_item");
+    await shop.db.query("update holdfast_database set system_identifier = '1'");
+    let isDown = true;
+    const query = (...args) => (isDown ? Promise.reject(new Error("connection refused")) : shop.db.query(...args));
+    const logged = (pattern) => until(() => context.signal.aborted || shop.warnings.some((line) => pattern.test(line)));
+    const stop = startWorker({ ...shop, db: { ...shop.db, query } });
+    try {
+      await logged(/cannot send pending reservations: connection refused/);
+      isDown = false;
+      await logged(/cannot send pending reservations: .* run holdfast-medusa adopt/);
+      assert.deepEqual(await shop.stock("TEAPOT"), [10, 3, 3]);
+      await run(shop, "adopt");
+      await until(async () => (await shop.stock("TEAPOT"))[1] === 0);
+    } finally {
+      await stop();
+    }
+  },
+);
 
 test("compare reports differences, and repairs them only on request", async (context) => {
   const shop = await testShop(context);

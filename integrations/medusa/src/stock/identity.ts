@@ -34,8 +34,8 @@ export async function checkIdentity(db: Database): Promise<void> {
 /** Records this database as the shop's, and returns its description. */
 export function adoptDatabase(db: Database): Promise<string> {
   return db.transaction(async (transaction) => {
-    await transaction.query("lock table holdfast_database in exclusive mode");
-    await transaction.query("delete from holdfast_database");
+    // The table has no key, so PostgreSQL refuses a delete if it is published for logical replication.
+    await transaction.query("truncate holdfast_database");
     const rows = await transaction.query<{ name: string }>(
       `insert into holdfast_database ${CURRENT_DATABASE} returning ${DESCRIPTION} as name`,
     );

@@ -5,22 +5,24 @@ import { CLOSED_POLL_SECONDS, recordClosedOrders } from "./closed";
 import { refreshCopy } from "./levels";
 import { settleDue } from "./settle";
 import { recordShipments } from "./shipments";
-import { messageOf, type Shop } from "./shop";
+import { messageOf, StockError, type Shop } from "./shop";
 import { resendUnanswered } from "./unanswered";
 
 const POLL_SECONDS = 2;
 
 async function repeat(shop: Shop, signal: AbortSignal, name: string, seconds: number, task: () => Promise<void>) {
-  let failing = false;
+  let reported: string | undefined;
   while (!signal.aborted) {
     try {
       await task();
-      failing = false;
+      reported = undefined;
     } catch (error) {
-      if (!failing) {
+      // An outage is logged once. It must not hide a later problem that only the operator can end.
+      const problem = error instanceof StockError ? error.message : "outage";
+      if (problem !== reported) {
         shop.log.warn(`Holdfast: cannot ${name}: ${messageOf(error)}. Retrying every ${seconds} s.`);
       }
-      failing = true;
+      reported = problem;
     }
     // The promise is rejected only by the signal.
     await sleep(seconds * 1000, undefined, { signal, ref: false }).catch(() => undefined);
