@@ -14,8 +14,8 @@ Commands:
   compare [--repair]         List the differences between Medusa and Holdfast, or repair them.
   link [LOCATION WAREHOUSE]  Choose the warehouse for a stock location that has none yet, or list the links.
   relink ITEM...             Link inventory items to their new SKUs, and move their holds there.
-  adopt                      Record this database as the shop's, after a move or an upgrade from 0.8.1. Never run it
-                             on a copy that uses the shop's ledger.
+  adopt                      Record this database as the shop's, after a move. Never run it on a copy that uses the
+                             shop's ledger.
 
 Options:
   --backorder-limit N        The module's option backorderLimit, if you have set it

@@ -61,7 +61,7 @@ export async function until(condition) {
   }
 }
 
-/** Returns a client that is denied the forced commands of ledger version 5 unless `rights.force` is set. */
+/** Returns a client that is denied forced commands unless `rights.force` is set. */
 function forcingIf(ledger, rights) {
   const isForced = (request) => request?.force === true && request.orderId !== undefined;
   const get = (target, name) => (request) => {
@@ -101,7 +101,7 @@ export async function testShop(context, options = {}) {
   const fixture = {
     ...shop,
     warnings,
-    /** Set `force` to false for a cluster at ledger version 4, or a user with only the role `sell`. */
+    /** Set `force` to false for a user with only the role `sell`. */
     rights,
     purged,
 

@@ -1,11 +1,11 @@
-/** `force` needs ledger version 5, and the role `record` or `stock`. The module also works without it. */
+/** `force` needs the role `record` or `stock`. The module also works without it. */
 import { randomUUID } from "node:crypto";
 import { HoldfastError } from "@holdfast/client";
 import { linesOf } from "./holds";
 import type { Place } from "./links";
 import { ACTOR, type Shop } from "./shop";
 
-/** A malformed request, an earlier ledger version and a missing role each have their own kind of error. */
+/** A malformed request, a read-only ledger and a missing role each have their own kind of error. */
 const REJECTIONS = ["invalid", "refused", "denied"];
 
 /** Whether Holdfast has rejected a request without executing it, and would reject it again. */
@@ -25,7 +25,7 @@ export async function ifPermitted<Reply>(request: Promise<Reply>): Promise<Reply
   }
 }
 
-/** Tries a forced Deduct of an order that does not exist. The answer is not cached: roles and versions change. */
+/** Tries a forced Deduct of an order that does not exist. The answer is not cached: roles change. */
 export async function canForce({ ledger }: Shop, place: Place): Promise<boolean> {
   const request = { orderId: `medusa-probe-${randomUUID()}`, lines: linesOf(place, 1), force: true, actor: ACTOR };
   return (await ifPermitted(ledger.deductLines(request))) !== undefined;
