@@ -4,14 +4,19 @@ import { isDeepStrictEqual } from "node:util";
 import { Api } from "./api.mjs";
 import { until } from "./servers.mjs";
 
-/** A row in `gate` stops the commit of an item's new reservations until its verdict is "commit" or "fail". */
+/**
+ * A row in `gate` stops the commit of an item's new reservations until its verdict is "commit" or "fail". A trigger on
+ * another table passes the name of the column to compare.
+ */
 export const GATES = `
   create table gate (item text primary key, verdict text);
-  create function wait_at_gate() returns trigger language plpgsql as $$ begin
-    while exists (select from gate where item = new.inventory_item_id and verdict is null) loop
+  create function wait_at_gate() returns trigger language plpgsql as $$
+  declare subject text := to_jsonb(new) ->> coalesce(tg_argv[0], 'inventory_item_id');
+  begin
+    while exists (select from gate where item = subject and verdict is null) loop
       perform pg_sleep(0.1);
     end loop;
-    if exists (select from gate where item = new.inventory_item_id and verdict = 'fail') then
+    if exists (select from gate where item = subject and verdict = 'fail') then
       raise 'the test fails this commit';
     end if;
     return null;
@@ -19,11 +24,12 @@ export const GATES = `
   create constraint trigger gate after insert on reservation_item initially deferred
     for each row execute function wait_at_gate()`;
 
-const closeGate = (sql, { item }) => sql(`insert into gate values ('${item}', null)`);
-const openGate = (sql, { item }, verdict) => sql(`update gate set verdict = '${verdict}' where item = '${item}'`);
-const waitAtGate = (sql, count) =>
+export const closeGate = (sql, { item }) => sql(`insert into gate values ('${item}', null)`);
+export const openGate = (sql, { item }, verdict) =>
+  sql(`update gate set verdict = '${verdict}' where item = '${item}'`);
+export const waitAtGate = (sql, count) =>
   until("the commit", () => Number(sql("select count(*) from pg_stat_activity where wait_event = 'PgSleep'")) >= count);
-const ordersOf = (sql, { id }) =>
+export const ordersOf = (sql, { id }) =>
   Number(
     sql(`select count(distinct o.id) from "order" o join order_item i on i.order_id = o.id
          join order_line_item l on l.id = i.item_id where l.product_id = '${id}' and o.deleted_at is null`),
@@ -249,8 +255,11 @@ export const CASES = {
 
   async "two lines that share an inventory item are not oversold"(context) {
     const { api } = context;
-    const product = await api.product([1], { variants: 2 });
-    const { order, code } = await api.complete(await api.cart(product));
+    const product = await api.product([2], { variants: 2 });
+    // The stock falls after the cart is filled, because Medusa 2.25 adds up the lines of a new cart.
+    const cart = await api.cart(product);
+    await api.setStock(product, 1);
+    const { order, code } = await api.complete(cart);
     assert.ok(!order, `sold 2 of 1; the level is ${await api.levels(product)}`);
     assert.equal(code, "insufficient_inventory");
     await expectLevels(context, product, [1, 0]);
@@ -292,7 +301,10 @@ export const CASES = {
     await expectLevels(context, product, [units, units]);
     return `${buyers} buyers, ${units} units; ${during} sold in the race and ${sold - during} on a retry`;
   },
+};
 
+/** These end the second process, so they come last. */
+export const CRASH_CASES = {
   async "a process that is killed in mid-checkout leaves nothing held"(context) {
     const { api, second, sql } = context;
     const products = {};

@@ -1,6 +1,5 @@
 /** Cases in which the shop shares its stock with an ERP, a warehouse system or a till. */
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { isDeepStrictEqual } from "node:util";
 import { Api } from "./api.mjs";
 import { expectLevels } from "./cases.mjs";
@@ -50,7 +49,7 @@ export const CHANNEL_CASES = {
   },
 
   async "the warehouse ships and reports before Medusa fulfills"(context) {
-    const { api, holdfast } = context;
+    const { api } = context;
     for (const [stocked, givesTime, expected] of [
       [10, true, 8],
       [10, false, 6],
@@ -61,10 +60,6 @@ export const CHANNEL_CASES = {
       const order = await api.buy(product, 2);
       const fields = givesTime ? { metadata: { holdfast_shipped_at: now() } } : {};
       feed(context, product.sku, stocked - 2);
-      if (stocked === 2 && holdfast.ledgerVersion < 5) {
-        await assert.rejects(api.fulfill(order, 2, fields), /400 Cannot fulfill 2/);
-        continue;
-      }
       await api.ship(order, await api.fulfill(order, 2, fields), 2);
       await waitForStock(context, product.sku, [expected, 0]);
       feed(context, product.sku, stocked - 2);
@@ -145,7 +140,7 @@ export const CHANNEL_CASES = {
   },
 
   async "a fulfillment that fails after a later one restores only its own units"(context) {
-    const { api, sql } = context;
+    const { api, second, sql } = context;
     // The first fulfillment of an order in `gate` waits until that row is deleted, and then fails.
     sql(`create sequence arrivals;
       create function fail_first() returns trigger language plpgsql as $$ begin
@@ -162,7 +157,7 @@ export const CHANNEL_CASES = {
       const fulfilled = `select max(fulfilled_quantity)::int from order_item where order_id = '${order.id}'`;
       const isWaiting = async () => sql(fulfilled) === "1" && (await api.reservations(product))[0].quantity === 2;
       await until("the first fulfillment", isWaiting);
-      await api.fulfill(order, later);
+      await second.fulfill(order, later); // Medusa 2.25 locks the order, but by default only within a process
       sql(`delete from gate where item = '${order.id}'`);
       await failed;
       await expectLevels(context, product, [5 - later, 3 - later]);
@@ -341,28 +336,5 @@ export const CHANNEL_CASES = {
     await waitForStock(context, product.sku, [5, 2]);
     const [deducted, returned, adjusted] = movements(context, product);
     assert.deepEqual([deducted - returned, adjusted], [5, 0]);
-  },
-
-  "a Medusa that lacks a method or a workflow is refused"({ shop }) {
-    const errorOf = (script) => spawnSync(process.execPath, ["-e", script], { cwd: shop, encoding: "utf8" }).stderr;
-    const load = 'require("@holdfast/medusa").default';
-    assert.match(
-      errorOf(`delete require("@medusajs/inventory").default.service.prototype.ensureInventoryLevels; ${load}`),
-      /This release of Medusa has no method ensureInventoryLevels/,
-    );
-    assert.match(
-      errorOf(`require("@holdfast/medusa/dist/medusa/workflows").WORKFLOWS.push("renamed"); ${load}.loaders[0]({})`),
-      /This release of Medusa has no workflow renamed/,
-    );
-    const steps = 'require("@medusajs/core-flows"); WorkflowManager.getWorkflow("cancel-order-fulfillment").handlers_';
-    assert.match(
-      errorOf(`${steps}.clear(); ${load}.loaders[0]({})`),
-      /This release of Medusa has no step adjust-inventory-levels-step in its workflow cancel-order-fulfillment/,
-    );
-  },
-
-  async "Medusa does not start without the module's migrations"(context) {
-    await assert.rejects(context.start({ DATABASE_URL: context.unmigratedUrl() }), /has exited/);
-    assert.match(context.startLog(), /tables of @holdfast\/medusa are missing or out of date/);
   },
 };

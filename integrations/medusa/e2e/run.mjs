@@ -4,11 +4,13 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { Api } from "./api.mjs";
-import { CASES, GATES, LEDGER_CASES } from "./cases.mjs";
+import { CASES, CRASH_CASES, GATES, LEDGER_CASES } from "./cases.mjs";
 import { CHANNEL_CASES } from "./channels.mjs";
 import { simulateDay } from "./day.mjs";
+import { LOCK_CASES } from "./locks.mjs";
 import { LOT_CASES } from "./lots.mjs";
 import { build, migrate, startHoldfast, startMedusa, startPostgres, stopAll } from "./servers.mjs";
+import { SERVICE_CASES } from "./service.mjs";
 
 /** The modes that use the module, with its option deductAt. */
 const DEDUCT_AT = { holdfast: "fulfillment", "holdfast-shipment": "shipment" };
@@ -32,6 +34,10 @@ if (positionals.length !== 1 || options.mode?.some((mode) => !MODES.includes(mod
 const work = resolve(positionals[0]);
 const shop = join(work, "shop");
 const sources = join(import.meta.dirname, "shop");
+
+function installedVersion() {
+  return JSON.parse(readFileSync(join(shop, "node_modules/@medusajs/medusa/package.json"), "utf8")).version;
+}
 
 /** Installs and builds the shop as the guide says, so npm checks the module's peer dependencies. */
 async function install(release) {
@@ -99,6 +105,7 @@ async function runMode(mode, postgres, { store, existing }) {
   const sql = (text) => postgres.sql("shop", text);
   const context = {
     ...{ api, second, sql, holdfast, command, commandWith, existing, imported, deductAt, shop },
+    isAtLeast: (release) => installedVersion().localeCompare(release, "en", { numeric: true }) >= 0,
     killSecond: () => servers[1].stop("SIGKILL"),
     /** Starts another process. */
     start: (variables) => startMedusa(shop, { ...environment, ...variables }, join(work, `${mode}-3.log`)),
@@ -128,8 +135,8 @@ async function runMode(mode, postgres, { store, existing }) {
       ? day
       : {
           ...CASES,
-          ...(holdfast && { ...CHANNEL_CASES, ...LEDGER_CASES }),
-          ...(holdfast?.ledgerVersion >= 5 && LOT_CASES),
+          ...(holdfast && { ...CHANNEL_CASES, ...SERVICE_CASES, ...LOCK_CASES, ...LEDGER_CASES, ...LOT_CASES }),
+          ...CRASH_CASES,
         },
   );
   for (const [name, run] of cases.filter(([name]) => new RegExp(options.only ?? "").test(name))) {
@@ -141,7 +148,8 @@ async function runMode(mode, postgres, { store, existing }) {
       console.log(`FAIL  ${name}: ${holdfast ? error.stack : error.message}`);
     }
   }
-  await Promise.all(servers.map((server) => server.stop()));
+  // A failed case may have left a request at a gate, and a graceful shutdown would wait for it forever.
+  await Promise.all(servers.map((server) => server.stop(failures > 0 ? "SIGKILL" : "SIGTERM")));
   await holdfast?.stop();
   return failures;
 }
@@ -154,8 +162,7 @@ try {
   if (options.install !== undefined) {
     await install(options.install);
   }
-  const { version } = JSON.parse(readFileSync(join(shop, "node_modules/@medusajs/medusa/package.json"), "utf8"));
-  console.log(`Medusa ${version}`);
+  console.log(`Medusa ${installedVersion()}`);
   const postgres = await startPostgres(work);
   const template = await prepare(postgres);
   for (const mode of options.day ? ["holdfast-shipment"] : (options.mode ?? MODES)) {

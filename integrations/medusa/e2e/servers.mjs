@@ -109,28 +109,32 @@ export async function startHoldfast(work) {
     parseLines(
       spawnSync("holdfast", ["cluster", "status", "--endpoints", endpoints, "-o", "json"]).stdout.toString(),
     ).find(({ state }) => state === "LEADER");
+  const signal = (node, name) => process.kill(Number(readFileSync(join(directory, `node-${node}.pid`), "utf8")), name);
   return {
     endpoints,
-    ledgerVersion: leader().ledger_version,
     stop: playground.stop,
     command,
     list: (...args) => parseLines(output(args)),
     leader: () => leader().node_id,
-    kill: (node) => process.kill(Number(readFileSync(join(directory, `node-${node}.pid`), "utf8")), "SIGKILL"),
+    signal,
+    kill: (node) => signal(node, "SIGKILL"),
     restart: (node) => launch("sh", [join(directory, `node-${node}.command`)], log),
+  };
+}
+
+/** The environment in which Medusa neither sends telemetry nor looks for updates. */
+export function quietEnvironment(shop) {
+  return {
+    PATH: process.env.PATH,
+    XDG_CONFIG_HOME: join(shop, ".config"),
+    MEDUSA_DISABLE_TELEMETRY: "true",
+    NO_UPDATE_NOTIFIER: "1",
   };
 }
 
 /** Runs Medusa's command line in the built server, or in another directory. */
 function medusa(shop, args, environment, log, cwd = join(shop, ".medusa/server")) {
-  const env = {
-    PATH: process.env.PATH,
-    XDG_CONFIG_HOME: join(shop, ".config"),
-    MEDUSA_DISABLE_TELEMETRY: "true",
-    NO_UPDATE_NOTIFIER: "1",
-    JWT_SECRET,
-    ...environment,
-  };
+  const env = { ...quietEnvironment(shop), JWT_SECRET, ...environment };
   return launch(process.execPath, [join(shop, "node_modules/@medusajs/cli/cli.js"), ...args], log, { cwd, env });
 }
 
