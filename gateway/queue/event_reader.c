@@ -703,24 +703,8 @@ static bool parse_identity(struct event *event, const struct event_source *sourc
         return error_set(error, "the event's source or id is not valid UTF-8");
     }
     json_array_append_new(event->owned_json, pair);
-    /* The order itself shows a duplicate of a hold, and 0.8.1 had no action `ship`. */
-    if (!is_mapped && action->kind != HF_RESERVE && action->kind != HF_DEDUCT) {
-        event->sourceless_id = make_request_id(event, *id, 0);
-    }
     *id = json_string_value(pair);
     return true;
-}
-
-void event_choose_id(struct event *event, bool is_sourceless)
-{
-    if (is_sourceless) {
-        free(event->request_id);
-        event->request_id = event->sourceless_id;
-        event->request.command.request_id = event->request_id;
-    } else {
-        free(event->sourceless_id);
-    }
-    event->sourceless_id = NULL;
 }
 
 static bool build_request(struct event *event, const struct event_source *source,
@@ -798,7 +782,6 @@ void event_free(struct event *event)
 {
     json_decref(event->owned_json);
     free(event->lines);
-    free(event->sourceless_id);
     free(event->lots);
     free(event->request_id);
     *event = (struct event){0};

@@ -38,9 +38,6 @@ struct event {
     hf_named_lot *lots;
     char *request_id;
     bool has_own_id; /* the request id comes from the event's id, and not from its content */
-    /* The request id of a CloudEvent without its source, or NULL. The ledger may have stored the
-     * event under it, because releases up to 0.8.1 ignored the source. */
-    char *sourceless_id;
 };
 
 /* Parses a message into `event`. Returns false and sets `error` if the message is unreadable. In
@@ -48,8 +45,6 @@ struct event {
 bool event_read(struct event *event, const struct event_rows *rows,
                 const struct event_source *source, struct bytes body, struct error *error);
 void event_free(struct event *event);
-/* Keeps either request_id or sourceless_id as the event's request id, and frees the other. */
-void event_choose_id(struct event *event, bool is_sourceless);
 
 /* Reads the lines with the keys of the event's row. If `like` is not NULL, that row supplies the
  * keys which the event's row does not map. The lines are not merged. The caller frees `items`. */

@@ -470,22 +470,14 @@ static bool is_identified_return(const struct delivery *delivery)
 static bool prepare_batch(struct executor *executor, struct delivery **planned, size_t count)
 {
     struct delivery *selected[EVENT_BATCH];
-    size_t ids = 0;
-    for (size_t i = 0; i < count; i++) {
-        if (planned[i]->event.sourceless_id != NULL) {
-            selected[ids++] = planned[i];
-        }
-    }
-    if (!executor->keep_alive(executor->context) || !executor_choose_ids(executor, selected, ids)) {
-        return false;
-    }
     size_t reads = 0;
     for (size_t i = 0; i < count; i++) {
         if (planned[i]->has_lines || is_identified_return(planned[i])) {
             selected[reads++] = planned[i];
         }
     }
-    return executor_read_orders(executor, selected, reads);
+    return executor->keep_alive(executor->context) &&
+           executor_read_orders(executor, selected, reads);
 }
 
 /* The functions that admit an event take it from the front of `received`, and return false if they

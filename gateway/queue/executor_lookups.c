@@ -142,50 +142,6 @@ bool executor_find_sku(struct executor *executor, const char *sku, bool *is_stoc
 
 /* ---- request ids ---- */
 
-/* An outdated request is never executed, but gets the verdict that is stored under its id. */
-static hf_verdict send_probes(struct executor *executor, struct delivery *const *deliveries,
-                              size_t count, hf_results **results)
-{
-    for (size_t i = 0; i < count; i++) {
-        hf_request *probe = &executor->requests[i];
-        *probe = deliveries[i]->event.request;
-        probe->command.request_id = deliveries[i]->event.sourceless_id;
-        probe->command.requested_at_ms = OUTDATED_REQUEST_MS;
-    }
-    return hf_execute_requests(executor->worker->client, executor->requests, count,
-                               &executor_call_options, results);
-}
-
-bool executor_choose_ids(struct executor *executor, struct delivery *const *deliveries,
-                         size_t count)
-{
-    bool is_done = count == 0;
-    bool ok = true;
-    while (!is_done && ok) {
-        hf_results *results;
-        hf_verdict verdict = send_probes(executor, deliveries, count, &results);
-        is_done = true;
-        if (batch_is_rejected(verdict) && count > 1) {
-            ok = executor_choose_ids(executor, deliveries, count / 2) &&
-                 executor_choose_ids(executor, deliveries + count / 2, count - count / 2);
-        } else if (verdict == HF_INVALID_ARGUMENT) {
-            event_choose_id(&deliveries[0]->event, false); /* its execution reports the error */
-        } else if (batch_has_verdicts(results)) {
-            for (size_t i = 0; i < count; i++) {
-                const hf_result *result = &results->items[i];
-                event_choose_id(&deliveries[i]->event,
-                                result->replayed && result->verdict != HF_REQUEST_EXPIRED &&
-                                    result->verdict != HF_IDEMPOTENCY_MISMATCH);
-            }
-        } else {
-            is_done = false;
-            ok = executor_may_retry(executor, batch_failure_message(results));
-        }
-        hf_free(results);
-    }
-    return ok;
-}
-
 /* The record is the stored refusal of the event's request for an order that does not exist:
  * REQUEST_EXPIRED, unless the wait has failed. If the token works, but its scope does not allow
  * that request, there is no record. */

@@ -31,10 +31,6 @@ bool executor_find_second_attempt(struct executor *executor, const struct delive
  * delivery has recorded its end. Sets *has_failed to the recorded end. */
 bool executor_record_wait_end(struct executor *executor, const struct delivery *delivery,
                               bool *has_failed);
-/* Decides which request id each of up to EVENT_BATCH events uses, and clears its sourceless_id. An
- * event keeps that id if the ledger has a verdict on the same request under it. */
-bool executor_choose_ids(struct executor *executor, struct delivery *const *deliveries,
-                         size_t count);
 
 /* ---- comparison.c: compares an event's lines with its order ---- */
 

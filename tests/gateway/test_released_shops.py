@@ -50,9 +50,9 @@ class Upgrade(harness.TestCase):
         self.assertEqual(order.taken(), [(0, 0), (0, 0)])
 
     def test_a_cloud_event_from_before_the_upgrade_is_not_booked_again(self):
-        def publish(name, order, source="/a", **fields):
+        def publish(name, order, **fields):
             data = {"order_id": order.id, "sku": order.products[0], "quantity": 1} | fields
-            shop.publish(name, specversion="1.0", id="1", source=source, data=data)
+            shop.publish(name, specversion="1.0", id="1", source="/a", data=data)
 
         def publish_all():
             publish("Refund", early)
@@ -81,12 +81,6 @@ class Upgrade(harness.TestCase):
         self.assertEqual(shop.results(early.id, 3)[2], "StockReturned")
         self.assertEqual(levels(), ([(4, 0)], [(4, 0)], [(0, 4)], 52, 1))
         self.assertEqual(shop.messages[sold.id][1], shop.messages[sold.id][2])
-        for _ in range(2):
-            publish("Refund", sold, "/b", quantity=2)
-            publish("Received", stocked, "/b", quantity=3)
-            publish("Level", held, "/b", quantity=70, as_of=as_of + 1)
-        shop.drain()
-        self.assertEqual(levels(), ([(4, 0)], [(2, 0)], [(30, 4)], 55, 1))
 
 
 if __name__ == "__main__":
