@@ -11,10 +11,10 @@
 
 #include <assert.h>
 
-#include "base/phrases.h"
 #include "query_parts.h"
 #include "requests/message_check.h"
 #include "requests/proto_time.h"
+#include "requests/version_refusal.h"
 #include "sealed_token.h"
 
 struct query {
@@ -186,11 +186,7 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
         since = query->since;
     }
     if (since > ledger_version(state->ledger)) {
-        error_refuse(error, ERROR_PRECONDITION,
-                     "this %s " PHRASE_NEEDS_LEDGER_VERSION
-                     " %u, but the cluster is at version %u. Upgrade all nodes, then run: holdfast "
-                     "cluster upgrade",
-                     query->request->short_name, since, ledger_version(state->ledger));
+        version_refuse(error, query->request->short_name, since, ledger_version(state->ledger));
         return QUERY_REFUSED;
     }
     if (unseal_page_token(query, &run, decoded) && query->run(&run, decoded)) {

@@ -13,13 +13,13 @@
 
 #include "base/event_time.h"
 #include "base/limits.h"
-#include "base/phrases.h"
 #include "command_reader.h"
 #include "core/proposal.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "json_input.h"
 #include "read_only.h"
 #include "return_ids.h"
+#include "version_refusal.h"
 
 /* The log uses fixed-width fields where protobuf uses few bytes or none. A buffer of twice the
  * message's size plus this margin holds nearly every command without growing. */
@@ -116,17 +116,6 @@ static bool decode(struct decoding *decoding, struct message_reading *reading, u
     return command_read(reader, reading, kind, message, &decoding->command) &&
            check_event_times(&decoding->command, reading->error) &&
            check_metadata(decoding->command.metadata, reading->error);
-}
-
-static bool refuse_for_version(const struct decoding *decoding, unsigned since, unsigned version,
-                               struct error *error)
-{
-    return error_refuse(
-        error, ERROR_PRECONDITION,
-        "this %s " PHRASE_NEEDS_LEDGER_VERSION
-        " %u, but the cluster is at version %u. Upgrade all nodes, then run: holdfast cluster "
-        "upgrade (a new cluster raises its version automatically soon after it starts)",
-        decoding->request, since, version);
 }
 
 /* Adds an order's SKUs to the statistics of frequently ordered SKUs. */
@@ -226,7 +215,7 @@ static bool admit(struct decoding *decoding, struct admitted *admitted, struct e
         return false; /* an overflow is admitted, because the ledger reports it as a verdict */
     }
     if (form.since > admitted->ledger_version) {
-        return refuse_for_version(decoding, form.since, admitted->ledger_version, error);
+        return version_refuse(error, decoding->request, form.since, admitted->ledger_version);
     }
     if (!check_line_selection(command, admitted, error) ||
         !is_permitted(command, admitted, error)) {

@@ -19,9 +19,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/phrases.h"
 #include "fatal.h"
 #include "requests/message_check.h"
+#include "requests/version_refusal.h"
 #include "services/member_view.h"
 #include "watch.h"
 #include "watch_filter.h"
@@ -169,9 +169,9 @@ static bool refuse_if_version_1(const struct requests *requests, struct rpc_call
         return false;
     }
     if (core_can_serve(requests->core)) {
-        rpc_call_fail(call, RPC_FAILED_PRECONDITION,
-                      "Watch " PHRASE_NEEDS_LEDGER_VERSION
-                      " 2, but the cluster is at version 1. Run: holdfast cluster upgrade");
+        struct error error;
+        version_refuse(&error, "Watch", FEATURE_CHANGE_FEED, requests->core->applier.facts.version);
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION, "%s", error.text);
     } else {
         rpc_call_fail(call, RPC_UNAVAILABLE,
                       "this node is starting; try again later or use another node");

@@ -174,7 +174,7 @@ static void test_a_command_of_a_later_version_waits_for_it(void **state)
     assert_false(admission_command(admission, LEDGER_RETURN_ORDER, buffer_bytes(&message),
                                    &admitted, &error));
     assert_int_equal(error.kind, ERROR_PRECONDITION);
-    assert_non_null(strstr(error.text, "holdfast cluster upgrade"));
+    assert_non_null(strstr(error.text, "holdfast cluster upgrade --to 7"));
     assert_int_equal(admitted.encoded.len, 0);
     admitted.ledger_version = 2;
     assert_true(admission_command(admission, LEDGER_RETURN_ORDER, buffer_bytes(&message), &admitted,
