@@ -2,9 +2,6 @@
 #ifndef GATEWAY_BATCH_FAILURE_H
 #define GATEWAY_BATCH_FAILURE_H
 
-#include <string.h>
-
-#include "base/phrases.h"
 #include "holdfast/holdfast.h"
 
 /* Returns the error message of a failed batch, which is normally that of its first result. If the
@@ -31,14 +28,6 @@ static inline bool batch_has_verdicts(const hf_results *results)
         }
     }
     return results->count > 0;
-}
-
-/* Returns true if the nodes or the ledger version are too old for a valid command. HF_REFUSED can
- * also mean a read-only ledger, which is worth waiting for. */
-static inline bool failure_is_unsupported(hf_verdict verdict, const char *message)
-{
-    return verdict == HF_INVALID_ARGUMENT || verdict == HF_UNSUPPORTED ||
-           (verdict == HF_REFUSED && strstr(message, PHRASE_NEEDS_LEDGER_VERSION) != NULL);
 }
 
 #endif

@@ -55,9 +55,7 @@ static hf_verdict send_series(hf_client *client, const hf_call_options *options,
         hf_results *results = send_batch(client, &rest, key, number, requested_at_ms);
         verdict = results->verdict;
         is_used_up = verdict == HF_REQUEST_EXPIRED && results->items[0].replayed;
-        if (failure_is_unsupported(verdict, batch_failure_message(results))) {
-            verdict = HF_REQUEST_EXPIRED; /* such a ledger cannot reacquire either */
-        } else if (verdict < 0) {
+        if (verdict < 0) {
             error_set(why, "cannot access the record of the answer: %s",
                       batch_failure_message(results));
         }

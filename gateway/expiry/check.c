@@ -249,8 +249,8 @@ static enum expiry_outcome apply(struct check *check, const struct expiry_answer
     if (verdict == HF_OK) {
         return actions[answer->action].outcome;
     }
-    /* unless_confirmed needs ledger version 5. Below it, let the hold expire instead: an expiry
-     * also ends a hold only if the order is unconfirmed. */
+    /* A read-only ledger refuses the release. The hold of a cancelled order must not be extended.
+     */
     if (verdict == HF_REFUSED && request.unless_confirmed) {
         return leave_to_expire(check);
     }

@@ -6,7 +6,6 @@
 
 #include "base/hash.h"
 #include "base/limits.h"
-#include "batch_failure.h"
 #include "daemon/log.h"
 
 #define REASON            "LATE_PAYMENT" /* the reason that the history records */
@@ -86,9 +85,8 @@ static hf_verdict send_confirm(hf_client *client, const hf_call_options *options
                     LOG_TEXT("message", "its hold had expired, and its units were still free"));
     }
     error_set(why, "%s: %s", hf_verdict_name(verdict), result->message);
-    bool is_unsupported = failure_is_unsupported(verdict, result->message);
     hf_free(result);
-    return is_unsupported ? HF_ORDER_EXPIRED : verdict;
+    return verdict;
 }
 
 hf_verdict late_payment_reacquire(hf_client *client, const hf_call_options *options,

@@ -467,9 +467,6 @@ static bool parse_observation(struct event *event, struct error *error)
     const json_t *data = event->data;
     hf_request *request = &event->request;
     assert(event->lines != NULL);
-    /* A negative quantity is valid only with net-of=backordered. Reject any other negative quantity
-     * here. A cluster below ledger version 5 would not reject it, but would keep this event and all
-     * later events waiting. */
     if (event->lines->quantity < 0 && !event->row->net_of_backordered) {
         return error_set(error,
                          "%s is negative. If it leaves out backorders, set net-of=backordered",
@@ -517,9 +514,9 @@ static struct hash128 hash_lines(const struct event *event)
     return hash;
 }
 
-/* Returns a request id such as "OrderCreated:order-17" or "inventory_lock:order-17:EVENT_ID". An id
- * that is too long is replaced by its hash. The caller frees the result. */
-static char *make_request_id(const struct event *event, const char *event_id, int64_t time_ms)
+/* Sets a request id such as "OrderCreated:order-17" or "inventory_lock:order-17:EVENT_ID". An id
+ * that is too long is replaced by its hash. */
+static void set_request_id(struct event *event, const char *event_id, int64_t time_ms)
 {
     const hf_request *request = &event->request;
     struct buffer id = {0};
@@ -543,12 +540,7 @@ static char *make_request_id(const struct event *event, const char *event_id, in
         buffer_printf(&id, EVENT_HASHED_ID "%016" PRIx64 "%016" PRIx64, hash.high, hash.low);
     }
     buffer_append(&id, "", 1);
-    return (char *)id.data;
-}
-
-static void set_request_id(struct event *event, const char *event_id, int64_t time_ms)
-{
-    event->request_id = make_request_id(event, event_id, time_ms);
+    event->request_id = (char *)id.data;
     event->request.command.request_id = event->request_id;
     event->request.command.requested_at_ms = HF_UNDATED;
 }

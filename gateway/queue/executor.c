@@ -362,16 +362,7 @@ static hf_verdict send_range(struct executor *executor, size_t first, size_t cou
     for (size_t i = 0; i < count; i++) {
         requests[i] = delivery_request(executor->batch[first + i]);
     }
-    hf_verdict verdict =
-        hf_execute_requests(client, requests, count, &executor_call_options, results);
-    if (count == 1 && requests->unless_confirmed &&
-        failure_is_unsupported(verdict, batch_failure_message(*results))) {
-        /* The flag needs ledger version 5, but the default events must work with every version. */
-        hf_free(*results);
-        requests->unless_confirmed = false;
-        verdict = hf_execute_requests(client, requests, 1, &executor_call_options, results);
-    }
-    return verdict;
+    return hf_execute_requests(client, requests, count, &executor_call_options, results);
 }
 
 /* Executes a part of the batch, and retries until the cluster answers. A rejected range is

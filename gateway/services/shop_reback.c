@@ -9,7 +9,6 @@
 
 #include <stdlib.h>
 
-#include "batch_failure.h"
 #include "failure_log.h"
 #include "shop_values.h"
 
@@ -112,11 +111,6 @@ static const hf_result *close_unpaid(struct job *job, const char *order_id)
     request.command.order_id = order_id;
     request.unless_confirmed = true;
     const hf_results *results = job_execute(job, &request);
-    if (results != NULL &&
-        failure_is_unsupported(results->items[0].verdict, batch_failure_message(results))) {
-        request.unless_confirmed = false; /* the flag needs ledger version 5 */
-        results = job_execute(job, &request);
-    }
     if (results != NULL && results->items[0].verdict < 0) {
         job_refuse_result(job, &results->items[0]);
         return NULL;

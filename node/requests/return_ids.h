@@ -3,8 +3,8 @@
  *
  * An id that names a return, such as its number, is kept for order_retention. The gateway, however,
  * derives an id from the content of an event or call that has none. A second, equal return gets the
- * same id, so such an id must expire like any other. Gateways of 0.8.1 do not mark these ids, so
- * they are recognized by their form. The decision is logged with the command, and is therefore not
+ * same id, so such an id must expire like any other. Gateways do not mark these ids, so they
+ * are recognized by their form. The decision is logged with the command, and is therefore not
  * a ledger rule.
  */
 #ifndef NODE_RETURN_IDS_H
