@@ -177,7 +177,8 @@ class Broker:
             "defaultTopicQueueNums": 4,
             "brokerFastFailureEnable": "false",  # else it refuses what has waited 200 ms for a processor
             "reviveQueueNum": 1,  # a thread for each, for another way of consuming
-            "timerWheelEnable": "false",  # for messages that come later: it takes a third of the broker's time though there are none
+            # For messages that come later: it takes a third of the broker's time though there are none. Without it, deleteTopic fails.
+            "timerWheelEnable": "false" if beside is None else "true",
         }
         self._write("broker", settings)
 

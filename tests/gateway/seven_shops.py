@@ -92,7 +92,7 @@ def never_calls(_order):
 KINDS = (retries, refunds, takes_the_units, ships_anyway, records_afterwards, locks_the_row, has_cancelled, never_calls)
 
 
-def play(case, situation, program):
+def play(case, situation):
     """Returns each kind's result, and the kinds that were reported as paid but expired."""
 
     def delay(request):
@@ -100,7 +100,7 @@ def play(case, situation, program):
         request.act("expire")
 
     case.cluster = case.open_cluster(1)
-    shop = Shop(case, "--expiry-check-concurrency", "2", program=program)
+    shop = Shop(case, "--expiry-check-concurrency", "2")
     is_answering, have_called = threading.Event(), threading.Event()
     case.addCleanup(is_answering.set)
     case.addCleanup(have_called.set)

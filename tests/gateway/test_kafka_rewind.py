@@ -6,14 +6,13 @@ import os
 import signal
 import time
 
-import gateways  # first: it finds grpcio and the stubs
+import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import harness
 import kafka
 import kafka_admin
 import queue_cases
-import released
 from harness import seconds, wait_until
 from holdfast.v1 import ledger_pb2
 
@@ -30,8 +29,6 @@ def setUpModule():
 class PartitionCase(queue_cases.QueueCase):
     """All events go to partition 0 of the shop's topic, and each is for one unit."""
 
-    program = gateways.PROGRAM
-
     def setUp(self):
         self.place = kafka.Place(self.broker, f"{type(self).__name__}-{self.order}")
         self.place.settings = self.broker.settings()
@@ -42,9 +39,7 @@ class PartitionCase(queue_cases.QueueCase):
     def new_gateway(self, *options):
         events = harness.WORK.new("events") / "events.conf"
         events.write_text(EVENTS)
-        gateway = super().new_gateway("--events", events, *(options or ("--events-wait", "10m")))
-        gateway.command[gateway.command.index(gateways.PROGRAM)] = self.program
-        return gateway
+        return super().new_gateway("--events", events, *(options or ("--events-wait", "10m")))
 
     def send(self, count=1, age_h=0, event="OrderCreated", order=None, quantity=1):
         producer = kafka.confluent_kafka.Producer(self.place.settings | {"enable.idempotence": True})
@@ -328,13 +323,6 @@ class Healthy(PartitionCase):
         self.start_gateway().stop()
         self.recreate_topic()
         self.check_results(3, 3, self.start_gateway())
-
-
-class HealthyInThePreviousRelease(Healthy):
-    @classmethod
-    def setUpClass(cls):
-        cls.program = released.gateway()
-        super().setUpClass()
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-import gateways  # first: it finds grpcio and the stubs
+import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
@@ -27,7 +27,7 @@ class SevenShops(harness.TestCase):
     def check(self, situation, **expected):
         expected |= dict.fromkeys(("records_afterwards", "locks_the_row", "has_cancelled"), REFUSED)
         expected["never_calls"] = Result(None, 1, 1)
-        results, reported = seven_shops.play(self, situation, gateways.PROGRAM)
+        results, reported = seven_shops.play(self, situation)
         self.assertEqual(results, expected)
         self.assertEqual(reported, {kind for kind, result in results.items() if not result.sales} - {"has_cancelled"})
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A shop that was written against the previous release's gateway fares no worse on today's."""
+"""The previous release's gateway works against today's nodes, and a shop can change gateways in the middle of an order."""
 
 import time
 
@@ -8,23 +8,10 @@ import gateways  # first: it finds grpcio and the stubs
 # isort: split
 import harness
 import released
-import seven_shops
 import whole_orders
 from listed_orders import Order
 
 from cluster import get_stock
-
-
-class SevenShops(harness.TestCase):
-    def test_the_only_change_is_that_a_refusal_may_become_one_sale(self):
-        programs = (released.gateway(), gateways.PROGRAM)
-        for situation in seven_shops.SITUATIONS:
-            with self.subTest(situation):
-                before, now = (seven_shops.play(self, situation, program)[0] for program in programs)
-                for kind, was in before.items():
-                    print(f"{situation}, {kind}: {was} -> {now[kind]}")
-                    self.assertIn(now[kind], [was, seven_shops.SOLD] if was.reply == "expired" else [was], kind)
-                self.assertEqual(now["has_cancelled"], seven_shops.REFUSED)
 
 
 class Upgrade(harness.TestCase):
@@ -39,15 +26,6 @@ class Upgrade(harness.TestCase):
                 with self.subTest(story, steps_before=steps_before):
                     self.assertEqual(now[story], replies)
         print(f"{len(before)} stories with {sum(map(len, before.values()))} steps")
-
-    def test_a_reback_for_each_product_spans_the_upgrade(self):
-        shop = whole_orders.open_shop(self, released.gateway())
-        order = Order(shop)
-        order.goods("/Inventory/Sell", order.all)
-        order.goods("/Inventory/Reback", order.all[:1], order.id)
-        whole_orders.switch(shop, gateways.PROGRAM)
-        self.assertEqual([order.goods("/Inventory/Reback", [line], order.id) for line in order.all], [200, 200])
-        self.assertEqual(order.taken(), [(0, 0), (0, 0)])
 
     def test_a_cloud_event_from_before_the_upgrade_is_not_booked_again(self):
         def publish(name, order, **fields):

@@ -8,12 +8,11 @@ import json
 import re
 import subprocess
 
-import gateways  # first: it finds grpcio and the stubs
+import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import harness
 import queue_cases
-import released
 import rocketmq
 from harness import wait_until
 from shops import new_order
@@ -31,20 +30,15 @@ def make_topic(broker, topic, queues=1):
 
 
 class Shop:
-    def __init__(self, case, program=gateways.PROGRAM):
+    def __init__(self, case):
         self.case = case
         self.place = case.place = case.broker.new_place()
         self.group, self.position = f"{self.place.own}-events", f"{self.place.own}-position"
         self.product, self.sent = case.new_stock(100), 0
         self.gateway = case.new_gateway()
-        self.use(program)
         self.gateway.start()
         self.gateway.wait_ready()
         case.wait_for_metrics(self.gateway, consuming=1, publishing=1)
-
-    def use(self, program):
-        """From the gateway's next start on."""
-        self.gateway.command[self.gateway.command.index("--address") - 1] = program
 
     def send(self, broker, count):
         for _ in range(count):
@@ -115,22 +109,21 @@ class Pair(queue_cases.QueueCase):
         self.wait_for_metrics(shop.gateway, publishing=1)
 
     def test_the_first_broker_goes_away(self):
-        starting, lost, interrupted = unmarked = [
-            Shop(self, released.gateway()) for _ in range(3)
-        ]  # it marks no broker
+        starting, lost, interrupted = unmarked = [Shop(self) for _ in range(3)]
         running = Shop(self)
         marked = Shop(self)  # none of this shop's event topics is on b
         a, b = self.broker, self.add_broker([running, *unmarked])
-        for shop in (running, marked):
+        for shop in (running, marked, *unmarked):
             self.wait_for_marker(shop, b)
         for shop in unmarked:
             shop.gateway.kill()
-            shop.use(gateways.PROGRAM)
         a.process.terminate()
         running.send(b, 25)
         a.end()
         running.send(b, 25)
         for shop in unmarked:
+            b.admin("deleteTopic", "-c", "DefaultCluster", "-t", shop.group)  # as if b had refused the marker
+            wait_until(lambda shop=shop: not b.has_topic(shop.group), "b keeps the marker", 60, 0.2)
             shop.send(b, 20)
             shop.gateway.start()
         for shop in unmarked:

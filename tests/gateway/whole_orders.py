@@ -86,7 +86,7 @@ def switch(shop, program):
 
 
 def open_shop(case, program):
-    return Shop(case, events=EVENTS.replace("Parcel = ship", ""), ahead_s=0, program=program)
+    return Shop(case, events=EVENTS, ahead_s=0, program=program)
 
 
 def play(case, first, later, steps_before):
