@@ -6,9 +6,12 @@
  */
 #include "shop_history.h"
 
+#include <assert.h>
+
 #include "base/limits.h"
 
 #define IDS_PER_LOG_ENTRY 100000 /* greater than the number of changes in any log entry */
+#define MAX_LOG_INDEX     ((uint64_t)(INT64_MAX - IDS_PER_LOG_ENTRY) / IDS_PER_LOG_ENTRY)
 
 /*
  * Returns false for history rows that change neither on_hand nor reserved: alerts, order
@@ -44,6 +47,7 @@ const char *shop_change_remark(const hf_history_row *row)
 
 int64_t shop_change_id(const hf_history_row *row)
 {
+    assert(row->log_index <= MAX_LOG_INDEX);
     return (int64_t)row->log_index * IDS_PER_LOG_ENTRY + row->sub;
 }
 
@@ -116,6 +120,21 @@ static bool scan_to_page(struct job *job, const hf_history_filter *filter, size_
     return verdict == HF_OK;
 }
 
+/* Only a recovery with a very high --above-index leads to such a log index. */
+static bool check_ids_fit(struct job *job, const struct shop_history *history)
+{
+    for (size_t i = 0; i < history->count; i++) {
+        if (history->rows[i]->log_index > MAX_LOG_INDEX) {
+            job_fail(job, RPC_FAILED_PRECONDITION,
+                     "the id of the change at log index %llu does not fit in 64 bits. Read the "
+                     "history from a node, with Ledger/ListHistory",
+                     (unsigned long long)history->rows[i]->log_index);
+            return false;
+        }
+    }
+    return true;
+}
+
 bool shop_history_read(struct job *job, const struct shop_history_query *query,
                        struct shop_history *history)
 {
@@ -134,7 +153,8 @@ bool shop_history_read(struct job *job, const struct shop_history_query *query,
         return false;
     }
     if (count_changes(job, &filter, &history->total) &&
-        scan_to_page(job, &filter, (size_t)((page - 1) * size), (size_t)size, history)) {
+        scan_to_page(job, &filter, (size_t)((page - 1) * size), (size_t)size, history) &&
+        check_ids_fit(job, history)) {
         return true;
     }
     shop_history_free(history);

@@ -32,7 +32,7 @@ enum shop_change shop_change_of(const hf_history_row *row, int64_t *units);
 /* Returns the row's remark. A CORRECTION without one gets "correction", because it would otherwise
  * look like a delivery or a sale. */
 const char *shop_change_remark(const hf_history_row *row);
-/* Returns a numeric id for the row. Later changes have greater ids. */
+/* Returns the id of a row from shop_history_read. Later changes have greater ids. */
 int64_t shop_change_id(const hf_history_row *row);
 
 /* Reads one page of the history. For blocking handlers only. On error, fails the job and returns
