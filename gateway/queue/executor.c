@@ -342,6 +342,7 @@ static bool handle_results(struct executor *executor, size_t first, const hf_res
         log_info("the cluster takes events again", LOG_NUMBER("events", results->count));
     }
     executor->logged_outage = false;
+    executor->logged_refusal = false;
     leader_watch_answered(executor->worker->leader, worker_now_ms());
     for (size_t i = 0; i < results->count; i++) {
         if (!handle_result(executor, first + i, results->items[i],
@@ -389,6 +390,10 @@ static bool execute_range(struct executor *executor, size_t first, size_t count)
             ok = handle_results(executor, first, results);
         } else {
             is_done = false;
+            if (verdict == HF_REFUSED && !executor->logged_refusal) {
+                executor->logged_refusal = true;
+                executor->logged_outage = false; /* an earlier outage must not hide its advice */
+            }
             ok = executor_wait_for_cluster(executor, batch_failure_message(results));
         }
         hf_free(results);

@@ -50,6 +50,7 @@ struct executor {
     uint64_t last_run_ms; /* on the worker's clock */
     uint64_t polled_ms;
     bool logged_outage;
+    bool logged_refusal; /* since the cluster last took events */
 };
 
 /* Moves each received delivery to `finished` or `waiting`, and finishes those whose wait is over.

@@ -46,6 +46,17 @@ class OlderCluster(harness.TestCase):
         self.assertEqual((unpaid.next_result(), later.next_result()), ("StockReleased", "StockDeducted"))
         self.assertEqual([order.taken() for order in (paid, unpaid, later)], [[(0, 5)], [(0, 0)], [(5, 0)]])
 
+    def test_an_outage_does_not_hide_the_command_to_run(self):
+        shop = self.open_shop(4)
+        (node,) = self.cluster.nodes
+        node.kill()
+        shop.publish("order_timeout", order_id="unpaid")
+        shop.logged("events wait for the cluster")
+        node.start()
+        harness.wait_until(
+            lambda: RAISE in shop.logged("events wait for the cluster")[-1]["message"], "no advice is logged", 60
+        )
+
     def test_a_call_fails_at_version_4_with_the_command_to_run(self):
         shop = self.open_shop(4)
         order = Order(shop, 5)
