@@ -9,7 +9,6 @@
 #include "message_check.h"
 
 #include "base/limits.h"
-#include "base/phrases.h"
 #include "rpc/protobuf_wire.h"
 
 /* ---- one field ---- */
@@ -141,8 +140,8 @@ bool message_read(struct message_reading *reading, const ProtobufCMessageDescrip
             wire_field_by_id(descriptor, (uint32_t)(tag >> 3), field_hint);
         if (field == NULL) {
             return error_set(reading->error,
-                             "%s has an unknown field, number %u: " PHRASE_OLDER_NODE
-                             ", or the message is of another type",
+                             "%s has an unknown field, number %u: this node is older than the "
+                             "client, or the message is of another type",
                              name, (unsigned)(tag >> 3));
         }
         field_hint = (size_t)(field - descriptor->fields);

@@ -5,7 +5,7 @@ import subprocess
 
 import harness
 import released
-from import_case import USAGE, ImportCase, text_of
+from import_case import ImportCase, text_of
 
 
 class Upgrade(ImportCase):
@@ -39,36 +39,26 @@ class Upgrade(ImportCase):
             "stock retire s4",
         ):
             self.earlier(*command.split())
-        history = self.earlier("export", "history")
-        searches = [
+        reads = [
+            *(("export", kind) for kind in ("history", "transfers", "orders", "stock")),
             ("stock", "history", "--actor", "ann", "-o", "json"),
             ("stock", "history", "--last", 1500, "-o", "json"),
+            ("report", "value", "--costs", self.write("sku,unit_cost\ns5,2\n"), "-"),
         ]
-        found = [self.earlier(*search) for search in searches]
 
-        path = self.write("before")
-        for export in (("history", path, "--done"), ("transfers", path)):
-            self.assertIn("upgrade all nodes", self.holdfast("export", *export, status=USAGE).stderr)
-        self.assertEqual([each.read_text() for each in self.directory.iterdir()], ["before"])
-        value = ("report", "value", "--costs", self.write("sku,unit_cost\ns5,2\n"))
-        for command in (value, ("count", "due")):
-            self.assertIn("older than the client", self.holdfast(*command, status=USAGE).stderr)
-        self.assertEqual([self.holdfast(*search).stdout for search in searches], found)
-        self.assertEqual([row["on_hand"] for row in self.json_lines("export", "stock") if row["lot"]], [2, 4])
+        def check() -> None:
+            for read in reads:
+                self.assertEqual(self.holdfast(*read).stdout, self.earlier(*read), read)
 
+        history = self.earlier("export", "history")
+        check()
         node = self.cluster.nodes[0]
         self.assertEqual(node.terminate(), 0)
         node.program = harness.HOLDFASTD
         node.start()
         self.cluster.wait_ready()
-        header, *rows = history.splitlines()
-        expected = [f"{header},from_outside", *(f"{row}," for row in rows)]
-        self.assertEqual(self.holdfast("export", "history").stdout.splitlines(), expected)
         self.assertEqual(self.earlier("export", "history"), history)
-        self.assertEqual(self.holdfast(*value, "-").stdout, self.earlier(*value, "-"))
-        for kind in ("transfers", "orders"):
-            self.assertEqual(self.holdfast("export", kind).stdout, self.earlier("export", kind))
-        self.assertEqual([self.holdfast(*search).stdout for search in searches], found)
+        check()
 
 
 if __name__ == "__main__":

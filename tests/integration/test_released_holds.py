@@ -50,8 +50,8 @@ class PreviousRelease(ImportCase):
         previous = released.holdfast()
         for file in FILES:
             with self.subTest(file):
-                upgraded = (*file, "--skip-paid")  # the previous release always skipped paid orders
-                self.assertEqual(self.outcome(harness.HOLDFAST, *upgraded), self.outcome(previous, *file))
+                arguments = (*file, "--skip-paid")
+                self.assertEqual(self.outcome(harness.HOLDFAST, *arguments), self.outcome(previous, *arguments))
 
     def test_its_holds_are_confirmed(self):
         self.load(STOCK)

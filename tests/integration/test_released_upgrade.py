@@ -333,16 +333,5 @@ class FromPreviousRelease(Upgrade, harness.TestCase):
         return self.skus, [f"{sku}-{order}" for sku in self.skus for order in ("held", "rest")]
 
 
-class BeforeTheUpgrade(harness.TestCase):
-    def test_the_command_line_returns_a_whole_order(self) -> None:
-        """Nodes of 0.8.1 refuse the field `all`."""
-        cluster = self.open_cluster(1, ledger_version=6, program=released.holdfastd())
-        for line in ("stock set A 9", "order sell alone A=2", "order sell batched A=3", "order return alone --all", "batch -"):
-            run = holdfast(*line.split(), endpoints=cluster.endpoints, input="order return batched --all\n")
-            self.assertEqual(run.returncode, 0, run)
-        stock = json.loads(holdfast("stock", "get", "A", "-o", "json", endpoints=cluster.endpoints).stdout)["stock"]
-        self.assertEqual(stock["on_hand"], 9)
-
-
 if __name__ == "__main__":
     harness.main()

@@ -10,7 +10,6 @@ NODE = pathlib.Path(sys.argv.pop(1))
 # Add a new phrase here, but never change one.
 RELEASED = {
     "NEEDS_LEDGER_VERSION": "needs ledger version",
-    "OLDER_NODE": "this node is older than the client",
     "CANNOT_AUTHENTICATE": "cannot authenticate callers",
     "AUTHENTICATION_REQUIRED": "authentication is required",
     "WAITING_TO_JOIN": "waiting to join a cluster",

@@ -12,7 +12,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/phrases.h"
 #include "cli/subcommand.h"
 #include "export.h"
 #include "export_name.h"
@@ -28,13 +27,6 @@ void export_show_progress(const struct export *export)
     if (export->file.file != NULL) {
         progress_line("%s %s written", readable_number(rows, number),
                       readable_plural((uint64_t)rows, "row", "rows"));
-    }
-}
-
-void export_note_older_node(struct cli *cli, const char *message)
-{
-    if (strstr(message, PHRASE_OLDER_NODE) != NULL) {
-        cli_note(cli, "upgrade all nodes first, or export with the command line of their release");
     }
 }
 

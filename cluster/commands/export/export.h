@@ -53,7 +53,5 @@ bool export_detect_lots(struct cli *cli, bool *has_lots);
 bool export_refuse_new_lots(struct cli *cli);
 
 void export_show_progress(const struct export *export);
-/* Says what to do if a call's message shows that the node is too old for the export. */
-void export_note_older_node(struct cli *cli, const char *message);
 
 #endif

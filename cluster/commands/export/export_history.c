@@ -168,7 +168,6 @@ static void write_pages(struct export *export)
             state->first_index = is_first ? page->log_index : state->first_index;
             write_page(export, page);
         }
-        export_note_older_node(cli, page->message);
     }
 }
 

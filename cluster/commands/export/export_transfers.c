@@ -107,7 +107,6 @@ static void write_all(struct export *export)
         for (size_t i = 0; good && i < page->count; i++) {
             good = write_lines(export, page->items[i]);
         }
-        export_note_older_node(cli, page->message);
         pages.more = pages.more && good;
     }
 }

@@ -287,49 +287,11 @@ const struct subcommand order_release_subcommand = {
     .sends = HF_RELEASE,
 };
 
-/* The first ledger version that requires ReturnOrder.all. Nodes that do not support it refuse the
- * field. */
-#define RETURN_ALL_VERSION 7
-#define STATUS_TIMEOUT_MS  2000
-
-/* Returns true if nodes report their status, and none reports that all members accept `all`. */
-static bool may_refuse_all(struct cli *cli, const struct endpoints *endpoints)
-{
-    const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
-    bool has_answer = false;
-    bool is_accepted = false;
-    for (size_t i = 0; i < endpoints->count && !is_accepted; i++) {
-        hf_status *status;
-        if (hf_get_status(cli->client, endpoints->each[i], &options, &status) == HF_OK) {
-            has_answer = true;
-            is_accepted = status->ledger_version >= RETURN_ALL_VERSION ||
-                          status->ledger_version_ready >= RETURN_ALL_VERSION;
-        }
-        hf_free(status);
-    }
-    return has_answer && !is_accepted;
-}
-
 static bool check_return(struct cli *cli)
 {
-    struct endpoints endpoints;
-    if (!check_arrival(cli)) {
-        return false;
-    }
-    if (!request.all) {
-        return true;
-    }
-    if (request.command.line_count > 0) {
-        return cli_usage_error(cli, "--all cannot be used with lines; omit one of them");
-    }
-    struct cli *connection = cli->collector != NULL ? cli->collector->cli : cli;
-    if (!cli_connect(connection) || !cli_split_endpoints(connection, &endpoints)) {
-        cli->exit_code = connection->exit_code;
-        return false;
-    }
-    request.all = !may_refuse_all(connection, &endpoints);
-    endpoints_free(&endpoints);
-    return true;
+    return check_arrival(cli) &&
+           (!request.all || request.command.line_count == 0 ||
+            cli_usage_error(cli, "--all cannot be used with lines; omit one of them"));
 }
 
 const struct subcommand order_return_subcommand = {

@@ -10,7 +10,6 @@
 
 /* A node's errors, which the gateway, the command line and the client libraries match. */
 #define PHRASE_NEEDS_LEDGER_VERSION "needs ledger version"
-#define PHRASE_OLDER_NODE           "this node is older than the client"
 #define PHRASE_CANNOT_AUTHENTICATE  "cannot authenticate callers"
 
 /* A node's errors that packaging/helm/files/check-quorum.sh matches. */
