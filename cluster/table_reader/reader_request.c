@@ -120,7 +120,6 @@ bool reader_request_read(struct reader_request *request, struct table_input *inp
     json_t *options;
     json_t *zones;
     json_t *warehouses;
-    int ledger_version;
     json_error_t why;
     request->json = read_line(error);
     if (request->json == NULL) {
@@ -130,16 +129,11 @@ bool reader_request_read(struct reader_request *request, struct table_input *inp
         return error_set(error, "the console and the installed program holdfast are of different "
                                 "releases; restart the node, and reload this page");
     }
-    if (json_unpack_ex(request->json, &why, 0, "{s:s, s:s, s:o, s:o, s:o, s:i}", "name",
-                       &request->name, "purpose", &purpose, "options", &options, "zones", &zones,
-                       "warehouses", &warehouses, "ledgerVersion", &ledger_version) != 0) {
+    if (json_unpack_ex(request->json, &why, 0, "{s:s, s:s, s:o, s:o, s:o}", "name", &request->name,
+                       "purpose", &purpose, "options", &options, "zones", &zones, "warehouses",
+                       &warehouses) != 0) {
         return error_set(error, "the request is invalid: %s", why.text);
     }
-    /* A version of 0 would make the import code ask the cluster for the version. */
-    if (ledger_version < 1) {
-        return error_set(error, "the request's ledgerVersion must be at least 1");
-    }
-    input->import.ledger_version = (unsigned)ledger_version;
     return take_purpose(request, purpose, error) && take_warehouses(warehouses, error) &&
            take_zone(zones, error) && make_arguments(request, options, error) &&
            parse_arguments(request, input, error);

@@ -2,7 +2,6 @@
 // cluster/table_reader/table_reader.h describes the request and the reply.
 import { CallError, failureOf } from "../calls.js";
 import { Slip } from "../forms/fields.js";
-import { health } from "../live.js";
 import { logIn } from "../session.js";
 import { loadWarehouses, warehouses } from "../warehouse_names.js";
 
@@ -165,7 +164,6 @@ export async function readTable(file, purpose, options) {
       options,
       zones: zones(),
       warehouses: warehouses().map(({ warehouse, name }) => ({ warehouse, name })),
-      ledgerVersion: health.status?.ledgerVersion,
     };
     return await post(new Blob([JSON.stringify(request), "\n", file]));
   } catch (error) {

@@ -265,12 +265,6 @@ class Edits(FeedCase):
         self.assertEqual(self.apply(export), {"unchanged": 3})
         self.assertEqual(self.level("MUG")["on_hand"], 36)
 
-    def test_a_ledger_without_expected_last_index(self):
-        self.endpoints = self.open_cluster(1, ledger_version=6).endpoints
-        self.stock("set", "MUG", 40)
-        self.load(edited(self.export(), {"sku": "MUG"}, on_hand=45, safety_stock=2), "--overwrite")
-        self.assertEqual(self.levels("available"), {"MUG": 43})
-
     def test_a_sku_that_a_spreadsheet_has_changed(self):
         pairs = [("00417", "417"), ("MUG", "Mug"), ("12E3", "12000"), ("4006381333931", "4,00638E+12"), (" PAD", "PAD")]
         for sku, altered in pairs:

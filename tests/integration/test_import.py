@@ -377,7 +377,9 @@ class Workbooks(ImportCase):
 
 
 class Limits(harness.TestCase):
-    """No cluster is needed to refuse these files."""
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.holdfast = [HOLDFAST, "--endpoints", cls.open_class_cluster(1).endpoints]
 
     def assert_refused(self, content: bytes, message: str, command: Sequence[str] = ("import",)) -> str:
         """Reads the file with 300 MB of address space, except under sanitizers, which reserve terabytes."""
@@ -385,7 +387,7 @@ class Limits(harness.TestCase):
         path.write_bytes(content)
         cap = [] if harness.SANITIZED else ["prlimit", "--as=307200000", "--"]
         run = subprocess.run(
-            [*cap, HOLDFAST, *command, path], capture_output=True, text=True, timeout=seconds(30), check=False
+            [*cap, *self.holdfast, *command, path], capture_output=True, text=True, timeout=seconds(30), check=False
         )
         self.assertEqual(run.returncode, USAGE, run.stderr)
         self.assertIn(message, run.stderr)
@@ -448,7 +450,9 @@ class Limits(harness.TestCase):
         self.assert_refused(workbook({"S": wide}, merged=["C2:C3"]), "line 3: the row exceeds the limit of 64 KiB")
 
     def test_faults_are_printed_before_the_input_ends(self) -> None:
-        process = harness.spawn([HOLDFAST, "import", "-"], stdin=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
+        process = harness.spawn(
+            [*self.holdfast, "import", "-"], stdin=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0
+        )
         with process:
             process.stdin.write(b"sku,on_hand\nMUG,x\n" + b"".join(b"sku-%d,1\n" % each for each in range(100_000)))
             line = b""

@@ -195,11 +195,6 @@ class NewCluster(harness.TestCase):
         stock = json.loads(harness.holdfast("stock", "get", "MILK", "-o", "json", endpoints=cluster.endpoints).stdout)
         self.assertEqual((stock["stock"]["on_hand"], stock["stock"]["available"]), (10, 0))
 
-    def test_a_ledger_without_lots_stops_at_an_expired_one(self):
-        endpoints = self.open_cluster(1, ledger_version=4).endpoints
-        run = harness.holdfast("import", "-", input=self.MILK, endpoints=endpoints)
-        self.assertEqual((run.returncode, "--zero-unsellable" in run.stderr), (2, True), run.stderr)
-
 
 class LargeFiles(FeedCase):
     def test_a_count_of_totals_with_more_lots_than_a_command_may_load(self):

@@ -113,10 +113,9 @@ class Files(harness.TestCase):
         level = {"line": 2, "sku": "茶杯", "warehouse": 7, "onHand": 12, "policy": {}}
         self.assertEqual(reading["levels"], [{**level, "asOf": "2020-01-02T00:00:00.000Z"}])
 
-    def test_a_negative_net_figure_depends_on_the_ledger_version_of_the_request(self) -> None:
+    def test_a_negative_net_figure_is_kept(self) -> None:
         content, options = HEADER + b"MUG,-2\n", {"as-of": "now", "net-of": "confirmed"}
         self.assertEqual(read_table(self.address, content, options=options)["levels"][0]["onHand"], -2)
-        self.assertIn("requires ledger version 5", self.refusal(content, options=options, ledgerVersion=4))
 
     def test_a_workbook_is_read(self) -> None:
         reading = read_table(self.address, workbook(row_of("sku", "on_hand") + row_of("MUG", "12")))
@@ -132,7 +131,6 @@ class Files(harness.TestCase):
         for changes, problem in (
             ({"protocol": 2}, "different releases"),
             ({"purpose": "other"}, "purpose"),
-            ({"ledgerVersion": 0}, "ledgerVersion"),
             ({"options": {"map": 1}}, "neither text nor true"),
             ({"options": {"zone": "Nowhere"}}, "unknown time zone"),
             ({"options": {"net-of": "other"}}, "--net-of must be"),

@@ -21,7 +21,7 @@ class UploadError(Exception):
 
 def request_line(**changes: object) -> bytes:
     request = {"protocol": 1, "name": "stock.csv", "purpose": "import", "options": {}, "zones": ["UTC"]}
-    return json.dumps({**request, "warehouses": [], "ledgerVersion": 5, **changes}).encode() + b"\n"
+    return json.dumps({**request, "warehouses": [], **changes}).encode() + b"\n"
 
 
 def body_of(content: bytes) -> bytes:

@@ -4,11 +4,7 @@
 #include <inttypes.h>
 
 #include "cli/hint.h"
-#include "commands/import/rules/import_policy.h"
 #include "output/readable.h"
-
-/* From this ledger version on, the ledger refuses to cancel a partly shipped, confirmed order. */
-#define PARTLY_SHIPPED_VERSION 7
 
 /* Returns the line's units after the earlier lines of the batch, or else as the ledger has them. */
 static struct line_units units_of(const struct subject *subject, const hf_v1_order_line *line)
@@ -130,9 +126,8 @@ void check_cancellation(struct subject *subject)
     if (!has_sold) {
         return;
     }
-    if (has_open && order->confirmed_at_ms != 0 &&
-        import_ledger_version(subject->connection, PARTLY_SHIPPED_VERSION) >=
-            PARTLY_SHIPPED_VERSION) {
+    if (has_open && order->confirmed_at_ms != 0) {
+        subject_require_version(subject); /* at which the ledger refuses such a cancellation */
         return;
     }
     if (request->occurred_at_ms == 0) {

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "cli/kept_text.h"
+#include "cli/required_version.h"
 
 struct subject subject_of(struct cli *cli, const hf_request *request)
 {
@@ -53,6 +54,13 @@ bool subject_connect(struct subject *subject)
         fail(subject);
     }
     return !subject->has_failed;
+}
+
+void subject_require_version(struct subject *subject)
+{
+    if (!cli_require_ledger_version(subject->connection)) {
+        fail(subject);
+    }
 }
 
 bool subject_accept(struct subject *subject, hf_verdict verdict, const char *message)

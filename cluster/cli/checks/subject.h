@@ -27,6 +27,8 @@ const char *subject_objections(const struct subject *subject);
 
 /* Call this before a lookup. Returns false if the cluster cannot be asked. */
 bool subject_connect(struct subject *subject);
+/* Fails the command if the ledger version is too old (cli/required_version.h). */
+void subject_require_version(struct subject *subject);
 /* Call this after a lookup. Returns true for HF_OK. A lookup that the user's role or the cluster's
  * version does not allow gets a warning. Any other failure fails the command. */
 bool subject_accept(struct subject *subject, hf_verdict verdict, const char *message);

@@ -233,8 +233,8 @@ static void suggest_upgrade(const struct nodes *nodes)
         fprintf(stderr,
                 "all members support ledger version %" PRIu32 " (current: %" PRIu32
                 "). Raising it cannot be undone. Upgrade the gateways, the archiver and the backup "
-                "machine first, then run: holdfast cluster upgrade\n",
-                leader->ledger_version_ready, leader->ledger_version);
+                "machine first, then run: holdfast cluster upgrade --to %" PRIu32 "\n",
+                leader->ledger_version_ready, leader->ledger_version, leader->ledger_version_ready);
     }
 }
 

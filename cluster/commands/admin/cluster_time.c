@@ -56,7 +56,7 @@ const struct subcommand cluster_confirm_time_subcommand = {
                "Exits with status 1 if they disagree with each other or with this machine's clock.",
     .details = "Nothing changes if ledger time is within a minute of the clocks. A confirmed step "
                "forward counts toward retention periods, so records may be purged at once. Setting "
-               "ledger time back needs ledger version 5, and corrects the times in the history.",
+               "ledger time back corrects the times in the history.",
     .examples = "holdfast cluster confirm-time\n",
     .options = OPTIONS(FLAG_OPTION("force", &force, "Do not compare with this machine's clock")),
     .run = run_confirm_time,

@@ -58,10 +58,9 @@ struct import {
     bool force;
     const struct table_form *form;
     struct locations *locations;
-    const char *held;        /* the path given with --held (held_units.h), or NULL */
-    int64_t ttl_ms;          /* the duration of holds without an expiry in the file */
-    unsigned ledger_version; /* if 0, it is read from the cluster when needed */
-    int64_t now_ms;          /* the start of the import, by this machine's clock */
+    const char *held; /* the path given with --held (held_units.h), or NULL */
+    int64_t ttl_ms;   /* the duration of holds without an expiry in the file */
+    int64_t now_ms;   /* the start of the import, by this machine's clock */
     /* A stock list whose rows exceed this size is sorted on disk. If 0, it stays in memory. */
     size_t run_bytes;
 };

@@ -5,7 +5,8 @@
  * The header determines the kind of file. All rows are validated before any are sent.
  *
  * If the file is invalid, nothing is sent and the exit status is 2. The status is 1 if the ledger
- * refuses some rows, which are listed at the end. It is 3 or 4 if the cluster does not answer.
+ * version is too old, or if the ledger refuses some rows, which are listed at the end. It is 3 or 4
+ * if the cluster does not answer.
  */
 #include "import.h"
 
@@ -13,6 +14,7 @@
 #include <limits.h>
 
 #include "base/limits.h"
+#include "cli/required_version.h"
 #include "cli/subcommand.h"
 #include "table_input.h"
 
@@ -118,7 +120,7 @@ static void run_import(struct cli *cli)
     if (check_zeroing_options(cli) && table_input_begin(&input, cli, cli->arguments.operands[0])) {
         struct table_file *file =
             table_input_open_or_fail(&input, collect_layouts(input.import.confirm));
-        if (file != NULL) {
+        if (file != NULL && cli_require_ledger_version(cli)) {
             import_file(&input.import, file);
         }
         table_file_close(file);

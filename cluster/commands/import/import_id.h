@@ -11,9 +11,7 @@
 #include "import.h"
 #include "output/summary.h"
 
-/* The first ledger version that supports import ids, feeds and undo. */
-#define IMPORT_ID_VERSION 4
-#define IMPORT_ID_BYTES   17
+#define IMPORT_ID_BYTES 17
 
 /* Derives the id from `content` (the hash of the rows), --net-of, --orders-until and
  * --request-id. */

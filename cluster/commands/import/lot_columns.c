@@ -12,7 +12,6 @@
 #include "base/amount.h"
 #include "base/local_time.h"
 #include "commands/import/guards/unread_columns.h"
-#include "commands/import/rules/ledger_rules.h"
 #include "files/cell_time.h"
 
 #define CELL_BYTES 64
@@ -108,15 +107,6 @@ static bool is_by_lot_implied(const struct import *import, const struct table_fi
            table_file_column_name(file, first + LOT_COLUMN_EXPIRES) != NULL && !wants_totals;
 }
 
-static bool ledger_supports_lots(const struct import *import)
-{
-    struct ledger_rules rules = {.version = import->ledger_version};
-    if (rules.version == 0 && cli_connect(import->cli)) {
-        ledger_rules_read_version(&rules, import->cli);
-    }
-    return ledger_rules_have(&rules, IMPORT_LOTS_VERSION);
-}
-
 /* Adds an error if the file must be read by lot, but cannot be. */
 static void check_by_lot_possible(const struct import *import, const struct table_file *file,
                                   size_t first, struct line_errors *errors)
@@ -142,10 +132,6 @@ static void check_by_lot_possible(const struct import *import, const struct tabl
         import_add_error(
             import, errors, 0,
             "a file by lot must include all units of each lot; omit --net-of and --held");
-    } else if (!ledger_supports_lots(import)) {
-        import_add_error(import, errors, 0,
-                         "a file by lot requires ledger version %d; run holdfast cluster upgrade",
-                         IMPORT_LOTS_VERSION);
     }
 }
 
@@ -158,8 +144,7 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
         check_by_lot_possible(import, file, columns.first, errors);
         columns.is_by_lot = true;
     } else {
-        columns.is_by_lot =
-            is_by_lot_implied(import, file, columns.first) && ledger_supports_lots(import);
+        columns.is_by_lot = is_by_lot_implied(import, file, columns.first);
         columns.is_tentative =
             columns.is_by_lot && !(has_canonical_name(file, columns.first) &&
                                    has_canonical_name(file, columns.first + LOT_COLUMN_EXPIRES));

@@ -10,9 +10,6 @@
 #include "commands/lots/dates/expiry_date.h"
 #include "import.h"
 
-/* The first ledger version that supports imports by lot. */
-#define IMPORT_LOTS_VERSION 5
-
 /* These columns come last in a file's layout, which is the list of columns that it may have. A
  * count sheet has only the first two. */
 enum lot_column {
@@ -76,9 +73,8 @@ struct lot_cells {
     struct lot_policy policy;
 };
 
-/* Decides whether the file is by lot, and turns off the columns that are not read. May connect to
- * the cluster to read the ledger version. Adds an error if lots are requested, but cannot be read.
- */
+/* Decides whether the file is by lot, and turns off the columns that are not read. Adds an error if
+ * lots are requested, but cannot be read. */
 struct lot_columns lot_columns_choose(const struct import *import, struct table_file *file,
                                       struct line_errors *errors);
 /* Updates has_unread_lots for the current row, because JSON objects may differ in their members. */

@@ -15,7 +15,6 @@
 #include "base/quantities.h"
 #include "cli/pages.h"
 #include "commands/import/import.h"
-#include "commands/import/rules/ledger_rules.h"
 #include "files/stock_keys.h"
 
 /* The commands that run before (`setup`) and after (`cleanup`) the caller's commands. */
@@ -83,15 +82,10 @@ static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need nee
 
 /* Preserves the level's shortfall, the amount by which its stock is below zero. The SetStock
  * commands of wrap_level clear the shortfall, so this adds a cleanup command that books it again.
- * That command needs ledger version 5. */
-static void keep_shortfall(struct wrapping *wrapping, struct cli *cli, const hf_v1_stock *stock)
+ */
+static void keep_shortfall(struct wrapping *wrapping, const hf_v1_stock *stock)
 {
-    struct ledger_rules rules = {0};
-    if (stock->shortfall == 0 || stock->on_hand != 0) {
-        return;
-    }
-    ledger_rules_read_version(&rules, cli);
-    if (ledger_rules_have(&rules, IMPORT_SIGNED_VERSION)) {
+    if (stock->shortfall != 0 && stock->on_hand == 0) {
         hf_request *adjust =
             append_command(&wrapping->cleanup, HF_ADJUST_STOCK, stock->sku, stock->warehouse);
         adjust->command.quantity = -stock->shortfall;
@@ -100,7 +94,7 @@ static void keep_shortfall(struct wrapping *wrapping, struct cli *cli, const hf_
 }
 
 /* Adds the commands that lift and reinstate the restrictions of one stock level. */
-static void wrap_level(struct wrapping *wrapping, struct cli *cli, const hf_v1_stock *stock,
+static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
                        struct restore_need need)
 {
     int64_t extra_units = temporary_units(stock, need);
@@ -122,7 +116,7 @@ static void wrap_level(struct wrapping *wrapping, struct cli *cli, const hf_v1_s
         set->force = true;
     }
     if (extra_units > 0 || stock->retired) {
-        keep_shortfall(wrapping, cli, stock);
+        keep_shortfall(wrapping, stock);
     }
     if (need.backordered > 0 && limit > stock->backorder_limit && limit <= LIMIT_QUANTITY) {
         hf_request *policy =
@@ -229,7 +223,7 @@ static hf_verdict wrap_and_execute(const struct restoration *restoration, struct
     hf_verdict verdict = wrap_warehouses(&wrapping, restoration, cli);
     for (size_t i = 0; levels != NULL && i < levels->count; i++) {
         if (levels->items[i].verdict == HF_OK) {
-            wrap_level(&wrapping, cli, hf_stock_message_at(levels, i), needs_of(restoration)[i]);
+            wrap_level(&wrapping, hf_stock_message_at(levels, i), needs_of(restoration)[i]);
         }
     }
     /* Complete the batch in `setup`: the caller's commands follow, and then the cleanup. */

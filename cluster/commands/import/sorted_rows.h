@@ -8,6 +8,7 @@
 #ifndef CLUSTER_SORTED_ROWS_H
 #define CLUSTER_SORTED_ROWS_H
 
+#include "base/error.h"
 #include "files/stock_keys.h"
 #include "stock_row.h"
 

@@ -131,10 +131,9 @@ struct hash128 stock_list_make_set(const struct stock_list *list, size_t number,
                                    struct buffer *named, hf_request *request);
 
 /* Applies the damaged, inspection, retired and shortfall columns, and the policies for lots, to the
- * stock levels that the import created. `can_force` is false below ledger version 5. Returns false
- * after reporting an error. */
+ * stock levels that the import created. Returns false after reporting an error. */
 bool restore_conditions(const struct import *import, const struct stock_list *list,
-                        const char *import_id, bool can_force, struct line_errors *refused);
+                        const char *import_id, struct line_errors *refused);
 
 /* Adds a message to `line_errors` with a prefix such as "FILE: line 5: apple in warehouse 2 ". */
 void stock_list_add_error(const struct stock_list *list, const struct import *import,

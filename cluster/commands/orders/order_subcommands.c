@@ -279,7 +279,7 @@ const struct subcommand order_release_subcommand = {
                 "holdfast order release order-2 apple=1\n",
     .options = OPTIONS(UNSEEN_OPTION,
                        FLAG_OPTION("unless-confirmed", &request.unless_confirmed,
-                                   "Refuse if the order is confirmed (requires ledger version 5)"),
+                                   "Refuse if the order is confirmed"),
                        LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "cli/hint.h"
+#include "cli/required_version.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
 #include "commands/import/rules/import_policy.h"
@@ -168,22 +169,18 @@ static void apply_changes(struct cli *cli)
     changes.cli = cli;
     changes.run_ms = clock_wall_ms();
     snprintf(id, sizeof id, "reorder-%" PRId64, changes.run_ms);
-    /* An undo needs an import id, which older ledger versions do not support. */
-    bool can_undo = import_ledger_version(cli, IMPORT_ID_VERSION) >= IMPORT_ID_VERSION;
     const struct sending sending = {.cli = cli,
                                     .count = changes.levels.count,
                                     .what = "policies",
-                                    .import_id = can_undo ? id : NULL,
+                                    .import_id = id,
                                     .make = make_command,
                                     .handle_result = handle_result};
     if (sending_run(&sending)) {
         cli_note(cli, "changed %" PRIu64 " of %" PRIu32 " policies",
                  changes.levels.count - changes.refused, changes.levels.count);
     }
-    if (can_undo) {
-        cli_note(cli, "to restore the previous policies, run: %s",
-                 hint_command("undo", HINT_OPERANDS(id), NULL));
-    }
+    cli_note(cli, "to restore the previous policies, run: %s",
+             hint_command("undo", HINT_OPERANDS(id), NULL));
 }
 
 static bool check(struct cli *cli)
@@ -226,7 +223,7 @@ static void run(struct cli *cli)
                                      .explain = explain,
                                      .take = apply ? collect_change : NULL,
                                      .needs_all_rows = apply};
-    if (report_show(cli, &view) && apply) {
+    if (report_show(cli, &view) && apply && cli_require_ledger_version(cli)) {
         apply_changes(cli);
     }
     id_table_free(&changes.levels);

@@ -229,7 +229,7 @@ class Cluster(unittest.TestCase):
         """When the leader has heard from every member that it knows a newer version."""
         word = (
             b"all members support ledger version 2 (current: 1). Raising it cannot be undone. "
-            b"Upgrade the gateways, the archiver and the backup machine first, then run: holdfast cluster upgrade\n"
+            b"Upgrade the gateways, the archiver and the backup machine first, then run: holdfast cluster upgrade --to 2\n"
         )
         members = {"STAND_IN_MEMBERS": "1,3,17"}
         self.assertIn(word, self.run_on("status", 3, form="table", STAND_IN_LEADER="1", STAND_IN_READY="1", **members).stderr)

@@ -6,7 +6,6 @@
  *                          is OK for a duplicate. RETRIED is the same after a retry, and is applied
  *   STAND_IN_SHUFFLE       calls in flight complete out of order
  *   STAND_IN_SLOW=MS       a single command takes this long
- *   STAND_IN_VERSION=N     nodes report this ledger version
  *   STAND_IN_NO_LOOKUPS    reads of an order, a transfer or the warehouses fail
  *   STAND_IN_PAGED         history pages have one row; the first is 1.234 s old, later ones less
  *   STAND_IN_PURGED=MS     history queries that begin before this time are incomplete
@@ -28,7 +27,6 @@ WRAP(hf_client_close);
 WRAP(hf_execute);
 WRAP(hf_execute_requests);
 WRAP(hf_find_history);
-WRAP(hf_get_status);
 WRAP(hf_submit);
 WRAP(hf_submit_requests);
 WRAP(hf_list_warehouses);
@@ -229,16 +227,6 @@ int __wrap_hf_submit(hf_client *client, const hf_command *commands, size_t count
 }
 
 /* ---- reads ---- */
-
-hf_verdict __wrap_hf_get_status(hf_client *client, const char *endpoint,
-                                const hf_call_options *options, hf_status **out)
-{
-    hf_verdict verdict = __real_hf_get_status(client, endpoint, options, out);
-    if (number_in("STAND_IN_VERSION") != 0) {
-        (*out)->ledger_version = (uint32_t)number_in("STAND_IN_VERSION");
-    }
-    return verdict;
-}
 
 hf_verdict __wrap_hf_find_history(hf_client *client, const hf_history_filter *filter,
                                   uint32_t page_size, const char *page_token,

@@ -282,23 +282,6 @@ class Import(unittest.TestCase):
             state = pathlib.Path(directory) / "state"
             return result, state.read_text(encoding="utf-8") if state.exists() else None
 
-    def test_a_ledger_without_policies(self):
-        """It takes a list that sets none, as those do that its own exports wrote; and else nothing of it."""
-        old = {"STAND_IN_VERSION": "1"}
-        for options in ((), ("--dry-run",)):
-            result, state = self.run_import("sku,on_hand,safety_stock\na,1,0\nb,1,2\n", *options, **old)
-            self.assertEqual((result.returncode, result.stdout), (1, b""), result.stderr)
-            self.assertNotIn(" 1 0", state)
-            self.assertRegex(result.stderr, rb"list: line 3: .* ledger version 2, .* cluster is at version 1; .*; nothing was changed\n$")
-        result, state = self.run_import("sku,on_hand,safety_stock\na,1,0\n", "--overwrite", **old)
-        self.assertEqual((result.returncode, state), (0, "a 1 0\n"), result.stderr)
-
-    def test_a_ledger_without_feeds(self):
-        result, state = self.run_import("sku,on_hand\na,1\n", "--as-of", "5m", STAND_IN_VERSION="1")
-        self.assertEqual((result.returncode, result.stdout), (1, b""), result.stderr)
-        self.assertNotIn("a 1 0", state)
-        self.assertIn(b"a feed requires ledger version 4, but the cluster is at version 1", result.stderr)
-
     def test_every_row_is_sent_once(self):
         """Calls that are answered in any order, and more rows than go into one."""
         rows = {f"s{number}": number % 97 for number in range(12_345)}

@@ -12,9 +12,6 @@
 
 #include "commands/import/stock_list.h"
 
-/* The first ledger version that has expected_last_index. */
-#define BASIS_LEDGER_VERSION 7
-
 struct basis;
 
 void basis_record(struct stock_list *list, const struct stock_row *row, const hf_v1_stock *stock);

@@ -49,9 +49,9 @@ static bool handle_probe_result(void *user, struct attempt attempt, const hf_res
 static bool find_seeded_levels(struct comparison *run, size_t first, const hf_stock_list *levels)
 {
     char id[IMPORT_ID_BYTES];
-    struct ledger_rules rules = {0};
     struct sending sending = {.cli = run->import->cli,
                               .what = "stock levels to check",
+                              .import_id = id,
                               .is_probe = true,
                               .is_optional = true,
                               .user = run,
@@ -67,9 +67,7 @@ static bool find_seeded_levels(struct comparison *run, size_t first, const hf_st
     if (sending.count == 0) {
         return true;
     }
-    ledger_rules_read_version(&rules, sending.cli);
     import_id_make(run->import, run->list->content, id);
-    sending.import_id = ledger_rules_have(&rules, IMPORT_ID_VERSION) ? id : NULL;
     return sending_run(&sending);
 }
 

@@ -8,7 +8,7 @@
  * A "mark" records that units are damaged or in inspection. A "shortfall" is the amount by which a
  * stock level is below zero. A "missing" stock level exists in the ledger but not in the file.
  *
- * The exit status is 1 if the ledger version is too old, a safeguard of missing_levels.h fails, a
+ * The exit status is 1 if a safeguard of missing_levels.h fails, a
  * row is refused, or a row sells units that it shows as not for sale. It is 3 or 4 if the cluster
  * does not answer. A row that is older than the newest observation is not a failure, because feeds
  * may arrive out of order.
@@ -92,7 +92,6 @@ static enum feed_outcome outcome_of(const struct feed *feed, struct attempt atte
      * index. */
     bool changes_other_quantities =
         !result->replayed && stock != NULL &&
-        ledger_rules_have(&feed->rules, IMPORT_SIGNED_VERSION) &&
         (stock->last_index == result->log_index || stock->shortfall != row->shortfall);
     return attempt.reply->correction != 0 || changes_other_quantities
                ? feed_change_of(row, attempt.reply->correction != 0)
@@ -208,8 +207,7 @@ static bool send_rows(struct feed *feed, size_t end)
         .make = make_row_command,
         .handle_result = handle_result,
     };
-    if (ledger_rules_have(&feed->rules, IMPORT_SIGNED_VERSION) &&
-        !stock_list_read_shortfalls(feed->list, sending.cli, feed->first_unsent, end)) {
+    if (!stock_list_read_shortfalls(feed->list, sending.cli, feed->first_unsent, end)) {
         return false;
     }
     bool good = count == 0 || sending_run(&sending);
@@ -254,35 +252,6 @@ static bool send_feed(struct feed *feed, size_t file_rows, bool is_complete)
 }
 
 /* ---- the feed ---- */
-
-/* If the user passed an option that needs ledger version IMPORT_SIGNED_VERSION, returns the
- * option's name. Otherwise returns NULL. */
-static const char *option_needing_signed_version(const struct import *import)
-{
-    if (import->complete) {
-        return "--complete";
-    }
-    if (import->marks) {
-        return "--marks";
-    }
-    if (import->net.backordered) {
-        return "--net-of backordered";
-    }
-    return import->net.orders_until_ms != 0 ? "--orders-until" : NULL;
-}
-
-/* Returns false after reporting that the cluster does not answer, or cannot apply the feed. */
-static bool read_rules(struct feed *feed)
-{
-    struct cli *cli = feed->import->cli;
-    const char *option = option_needing_signed_version(feed->import);
-    if (!ledger_rules_read_settings(&feed->rules, cli)) {
-        return false;
-    }
-    ledger_rules_read_version(&feed->rules, cli);
-    return option != NULL ? ledger_rules_require(&feed->rules, cli, IMPORT_SIGNED_VERSION, option)
-                          : ledger_rules_require(&feed->rules, cli, IMPORT_ID_VERSION, "a feed");
-}
 
 static void print_summary(const struct feed *feed, size_t file_rows, double seconds)
 {
@@ -394,7 +363,7 @@ void import_feed(const struct import *import, struct stock_list *list, struct li
      * of an unreadable row would wrongly look missing. */
     bool zeroes_missing = zeroing_option != NULL && list->unidentified_line == 0;
     import_id_make(import, list->content, feed.id);
-    if (!cli_connect(cli) || !read_rules(&feed) ||
+    if (!ledger_rules_read_settings(&feed.rules, cli) ||
         (zeroes_missing && !missing_levels_add(import, list, &feed.listed_index)) ||
         !import_lot_records(import, list)) {
         line_errors_free(&feed.refused);

@@ -10,12 +10,8 @@
 #include "cli/pages.h"
 #include "commands/import/import_send.h"
 #include "commands/import/item_list.h"
-#include "commands/import/rules/ledger_rules.h"
 #include "output/readable.h"
 #include "output/summary.h"
-
-/* The first ledger version that has items. */
-#define ITEMS_VERSION 4
 
 /* How a row compares with the ledger, from the smallest difference to the largest.
  * ITEM_INCOMPLETE means that the item exists, but lacks a name or barcode that the row has.
@@ -233,18 +229,10 @@ void import_stock_items(const struct import *import, const struct item_list *lis
 {
     struct cli *cli = import->cli;
     struct items_import run = {.import = import, .list = list, .is_optional = true};
-    struct ledger_rules rules = {0};
     if (list->skus.count == 0) {
         return;
     }
     stdout_flush();
-    ledger_rules_read_version(&rules, cli);
-    if (!ledger_rules_have(&rules, ITEMS_VERSION)) {
-        cli_note(cli,
-                 "warning: names and barcodes are not imported; they require ledger version %d",
-                 ITEMS_VERSION);
-        return;
-    }
     if (compare_all(&run)) {
         send_differences(&run);
     }

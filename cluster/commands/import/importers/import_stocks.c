@@ -11,9 +11,8 @@
  * stock level's version is a change counter, and is unrelated to the ledger version.
  *
  * The exit status is 1 if a stock level already exists with other values, has changed since the
- * export, or has more units reserved than the row's quantity. It is also 1 if the ledger version
- * lacks the policies that the file sets. It is 2 if the file is invalid, and 3 or 4 if the cluster
- * does not answer.
+ * export, or has more units reserved than the row's quantity. It is 2 if the file is invalid, and 3
+ * or 4 if the cluster does not answer.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -45,9 +44,7 @@ struct stocks_import {
     /* For each row, the outcome of its SetStock. It is stored only if a SetPolicy must follow. */
     enum outcome *outcomes;
     bool *was_applied; /* one for each row; true if an earlier run of this import applied it */
-    char id_text[IMPORT_ID_BYTES];
-    const char *id;            /* NULL if the ledger version has no import ids */
-    bool supports_policies;    /* true if the ledger version supports policies */
+    char id[IMPORT_ID_BYTES];
     bool was_empty;            /* true if the ledger had no stock levels at the start */
     struct ledger_rules rules; /* the settings are read only for a dry run */
     int64_t removed_marks;     /* units that are no longer marked as damaged or inspection */
@@ -189,7 +186,7 @@ static hf_command_kind next_command(const struct stocks_import *run, size_t item
 /* Returns NULL if the row's next command has no precondition on the last index. */
 static struct basis *basis_of(const struct stocks_import *run, size_t item)
 {
-    return run->list.bases.len > 0 && ledger_rules_have(&run->rules, BASIS_LEDGER_VERSION)
+    return run->list.bases.len > 0
                ? basis_find(&run->list, stock_list_row(&run->list, item), next_command(run, item))
                : NULL;
 }
@@ -292,9 +289,8 @@ static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum
 {
     struct import_policy policy = stock_list_row(&run->list, attempt.item)->policy;
     /* A new stock level starts with a policy of zeros, so zeros need not be sent for it. */
-    bool has_policy = is_create_only(run, attempt) ? import_policy_is_nonzero(policy)
-                                                   : import_policy_is_specified(policy);
-    bool sends_policy = run->supports_policies && has_policy;
+    bool sends_policy = is_create_only(run, attempt) ? import_policy_is_nonzero(policy)
+                                                     : import_policy_is_specified(policy);
     if (sends_policy) {
         run->outcomes[attempt.item] = outcome;
     } else {
@@ -642,40 +638,6 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
     return good && note_all_applied(run, first, levels);
 }
 
-/* Reads the ledger version and derives the import id. Returns false after reporting that a row sets
- * a policy although the ledger version does not support policies. A policy of all zeros is
- * accepted, because it is the same as having no policy. */
-static bool check_ledger_version(struct stocks_import *run)
-{
-    const struct stock_row *first_with_policy = NULL;
-    for (size_t i = 0; i < stock_list_count(&run->list); i++) {
-        const struct stock_row *row = stock_list_row(&run->list, i);
-        if (import_policy_is_nonzero(row->policy) &&
-            (first_with_policy == NULL || row->line < first_with_policy->line)) {
-            first_with_policy = row;
-        }
-    }
-    /* A node that lags behind an upgrade must not disable the precondition of a basis. */
-    run->rules.version = import_ledger_version(
-        run->import->cli, run->list.bases.len > 0 ? BASIS_LEDGER_VERSION : IMPORT_SIGNED_VERSION);
-    unsigned version = run->rules.version;
-    import_id_make(run->import, run->list.content, run->id_text);
-    /* Version 0 means that no node reported one. The ledger is then assumed to be up to date. */
-    run->id = version == 0 || version >= IMPORT_ID_VERSION ? run->id_text : NULL;
-    run->supports_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
-    if (run->import->marks &&
-        !ledger_rules_require(&run->rules, run->import->cli, IMPORT_SIGNED_VERSION, "--marks")) {
-        return false;
-    }
-    return run->supports_policies || first_with_policy == NULL ||
-           cli_fail(run->import->cli, EXIT_CODE_REFUSED,
-                    "%s: line %" PRIu64
-                    ": low_stock_threshold, safety_stock and backorder_limit require ledger "
-                    "version %d, but the cluster is at version %u; run holdfast cluster upgrade "
-                    "or remove these columns; nothing was changed",
-                    run->import->name, first_with_policy->line, IMPORT_POLICY_VERSION, version);
-}
-
 /* Settles the quantity of each row of an export in which it was not edited, or is refused. */
 static void skip_unedited_quantities(struct stocks_import *run)
 {
@@ -707,9 +669,10 @@ static bool inspect_ledger(struct stocks_import *run)
     if (stock_list_count(&run->list) == 0) {
         return true;
     }
-    if (!ledger_is_empty(cli, false, &run->was_empty) || !check_ledger_version(run)) {
+    if (!ledger_is_empty(cli, false, &run->was_empty)) {
         return false;
     }
+    import_id_make(run->import, run->list.content, run->id);
     refuse_missing_levels(run);
     return !run->import->dry_run || ledger_rules_read_settings(&run->rules, cli);
 }
@@ -717,10 +680,9 @@ static bool inspect_ledger(struct stocks_import *run)
 static bool send_rows(struct stocks_import *run)
 {
     size_t count = stock_list_count(&run->list);
-    bool allows_negative_stock = ledger_rules_have(&run->rules, IMPORT_SIGNED_VERSION);
     /* A SetStock can clear damaged units, inspection units or a shortfall, but only if it
      * overwrites an existing stock level. */
-    bool has_side_effects = run->import->overwrite && !run->was_empty && allows_negative_stock;
+    bool has_side_effects = run->import->overwrite && !run->was_empty;
     const struct sending sending = {
         .cli = run->import->cli,
         .count = count,
@@ -741,8 +703,7 @@ static bool send_rows(struct stocks_import *run)
     }
     return count == 0 ||
            (sending_run(&sending) &&
-            restore_conditions(run->import, &run->list, run->id, allows_negative_stock,
-                               &run->refused) &&
+            restore_conditions(run->import, &run->list, run->id, &run->refused) &&
             stock_list_look_up(&run->list, sending.cli, run->was_applied, note_all_applied, run));
 }
 
@@ -750,6 +711,7 @@ static bool send_rows(struct stocks_import *run)
 
 static void print_summary(const struct stocks_import *run, double seconds)
 {
+    const char *id = stock_list_count(&run->list) > 0 ? run->id : NULL;
     const struct statistic statistics[] = {
         {"lines", (double)stock_list_count(&run->list), 0},
         {"created", (double)run->created, 0},
@@ -761,7 +723,7 @@ static void print_summary(const struct stocks_import *run, double seconds)
     };
     import_print_summary(
         run->import, statistics, sizeof statistics / sizeof *statistics,
-        (struct import_totals){run->removed_marks, seconds, run->id, run->awaiting_approval});
+        (struct import_totals){run->removed_marks, seconds, id, run->awaiting_approval});
 }
 
 void import_stocks(const struct import *import, struct table_file *file)
@@ -789,7 +751,7 @@ void import_stocks(const struct import *import, struct table_file *file)
     uint64_t start_ns = clock_now_ns();
     run.outcomes = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.outcomes);
     skip_unedited_quantities(&run);
-    if (cli_connect(import->cli) && inspect_ledger(&run) && import_lot_records(import, &run.list) &&
+    if (inspect_ledger(&run) && import_lot_records(import, &run.list) &&
         (import->dry_run ? stock_list_look_up(&run.list, import->cli, NULL, predict_batch, &run)
                          : send_rows(&run))) {
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);

@@ -57,7 +57,7 @@ struct transfer {
     bool from_outside;
     int64_t shipped_ms;
     int64_t expected_ms;
-    hf_v1_condition condition; /* 0 for sellable units; other values need ledger version 5 */
+    hf_v1_condition condition; /* 0 for sellable units */
     struct buffer lines;       /* hf_line; each owns its SKU string */
     struct buffer lots; /* hf_named_lot; each owns its id, and points to the SKU of its line */
 };

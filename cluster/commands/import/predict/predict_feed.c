@@ -141,11 +141,10 @@ bool predict_feed(struct feed *feed)
 {
     struct prediction run = {.feed = feed};
     struct cli *cli = feed->import->cli;
-    bool has_signed_stock = ledger_rules_have(&feed->rules, IMPORT_SIGNED_VERSION);
-    bool replaces_pending = has_signed_stock && feed->rules.larger_adjustments_wait;
+    bool replaces_pending = feed->rules.larger_adjustments_wait;
     bool good = (!replaces_pending || pending_adjustments_visit(cli, note_pending, &run)) &&
                 stock_list_look_up(feed->list, cli, NULL, predict_batch, &run);
-    if (good && has_signed_stock && run.has_stale_rows) {
+    if (good && run.has_stale_rows) {
         mark_new_levels_undetermined(feed);
     }
     id_table_free(&run.contested);

@@ -11,7 +11,6 @@
 #include "base/limits.h"
 #include "base/quantities.h"
 #include "commands/import/import_holds.h"
-#include "commands/import/rules/ledger_rules.h"
 #include "files/stock_keys.h"
 
 /* The units left in each stock level after the orders simulated so far. `available` is negative
@@ -30,7 +29,6 @@ static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
     uint32_t total = stocks->keys.count;
     hf_stock_key *keys = memory_alloc(LIMIT_QUERY_ITEMS * sizeof *keys);
     hf_verdict verdict = HF_OK;
-    struct ledger_rules rules = {0};
     stocks->available = memory_zalloc((total + 1) * sizeof *stocks->available);
     stocks->backorderable = memory_zalloc((total + 1) * sizeof *stocks->backorderable);
     stocks->unheld = memory_zalloc((total + 1) * sizeof *stocks->unheld);
@@ -42,17 +40,12 @@ static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
         }
         cli_call_begin(cli);
         verdict = cli_call_end(cli, hf_get_stocks(cli->client, keys, count, NULL, &list));
-        if (verdict == HF_OK && first == 0) {
-            ledger_rules_read_version(&rules, cli);
-        }
         for (uint32_t i = 0; verdict == HF_OK && i < count; i++) {
             const hf_stock_item *item = &list->items[i];
             const hf_stock_details *details = hf_stock_list_details(list, i);
             bool is_for_sale = item->verdict == HF_OK && !details->retired;
-            int64_t backorderable = details->backorder_limit - details->backordered;
-            if (ledger_rules_have(&rules, IMPORT_SIGNED_VERSION)) {
-                backorderable -= details->overcommitted;
-            }
+            int64_t backorderable =
+                details->backorder_limit - details->backordered - details->overcommitted;
             stocks->available[first + i] = is_for_sale ? item->stock.available : -1;
             stocks->backorderable[first + i] = is_for_sale && backorderable > 0 ? backorderable : 0;
             if (item->verdict == HF_OK && run->list.exported != NULL) {

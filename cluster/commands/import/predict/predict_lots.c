@@ -15,7 +15,6 @@
 
 #include "commands/import/lots/known_lots.h"
 #include "commands/import/lots/lot_reads.h"
-#include "commands/import/rules/ledger_rules.h"
 
 struct comparison {
     const struct import *import;
@@ -60,27 +59,14 @@ static void predict_quantity(struct comparison *comparison, const hf_v1_lot_stoc
     }
 }
 
-/* From ledger version 6 on, an import adds the date to a lot that has none. */
-static bool accepts_first_date(const struct import *import)
+static void compare_dates(struct lot_prediction *prediction, const hf_named_lot *stated,
+                          const char *known)
 {
-    struct ledger_rules rules = {.version = import->ledger_version};
-    if (rules.version == 0) {
-        ledger_rules_read_version(&rules, import->cli);
-    }
-    return ledger_rules_have(&rules, 6);
-}
-
-static void compare_dates(const struct import *import, struct lot_prediction *prediction,
-                          const hf_named_lot *stated, const char *known)
-{
-    if (stated->expires != NULL && strcmp(stated->expires, known) != 0) {
-        if (known[0] == '\0' && accepts_first_date(import)) {
-            return; /* the stock level counts as unchanged */
-        }
+    /* An import adds the date to a lot that has none, and the stock level counts as unchanged. */
+    if (stated->expires != NULL && known[0] != '\0' && strcmp(stated->expires, known) != 0) {
         prediction->differs = true;
         snprintf(prediction->conflict, sizeof prediction->conflict,
-                 "lot %s already exists with %s%s", stated->lot,
-                 known[0] != '\0' ? "the expiry date " : "no expiry date", known);
+                 "lot %s already exists with the expiry date %s", stated->lot, known);
     }
 }
 
@@ -95,7 +81,7 @@ static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *s
             return false;
         }
         if (known->exists) {
-            compare_dates(import, comparison->prediction, stated, known->expires);
+            compare_dates(comparison->prediction, stated, known->expires);
             lot.expires_at_ms = known->expires_at_ms;
             lot.recalled = known->is_recalled;
         }
@@ -146,7 +132,7 @@ static bool compare_stated_lot(struct comparison *comparison, const hf_named_lot
     for (size_t i = 0; i < comparison->ledger_lots->count; i++) {
         const hf_v1_lot_stock *lot = comparison->ledger_lots->items[i];
         if (strcmp(lot->lot, stated->lot) == 0) {
-            compare_dates(comparison->import, comparison->prediction, stated, lot->expires);
+            compare_dates(comparison->prediction, stated, lot->expires);
             predict_quantity(comparison, lot, stated->quantity);
             return true;
         }

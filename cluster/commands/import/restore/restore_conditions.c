@@ -186,8 +186,7 @@ static bool is_left_unapplied(const struct import *import, const struct stock_li
     return !row->is_merged && !import->marks;
 }
 
-static void report_unapplied(const struct import *import, const bool has_unapplied[STEP_COUNT],
-                             bool can_force)
+static void report_unapplied(const struct import *import, const bool has_unapplied[STEP_COUNT])
 {
     if (has_unapplied[STEP_DAMAGED] || has_unapplied[STEP_INSPECTION] ||
         has_unapplied[STEP_TOTALS]) {
@@ -197,10 +196,10 @@ static void report_unapplied(const struct import *import, const bool has_unappli
                  import->name);
     }
     if (has_unapplied[STEP_SHORTFALL]) {
-        cli_note(import->cli, "%s: shortfall was not applied%s", import->name,
-                 can_force ? " to stock levels that already existed; to book one, use holdfast "
-                             "stock adjust --force"
-                           : ", because that requires ledger version 5");
+        cli_note(import->cli,
+                 "%s: shortfall was not applied to stock levels that already existed; to book one, "
+                 "use holdfast stock adjust --force",
+                 import->name);
     }
     if (has_unapplied[STEP_LOT_POLICY]) {
         cli_note(import->cli,
@@ -211,18 +210,17 @@ static void report_unapplied(const struct import *import, const bool has_unappli
 }
 
 bool restore_conditions(const struct import *import, const struct stock_list *list,
-                        const char *import_id, bool can_force, struct line_errors *refused)
+                        const char *import_id, struct line_errors *refused)
 {
     struct pass pass = {.import = import, .list = list, .refused = refused};
     bool good = true;
     bool has_unapplied[STEP_COUNT] = {false};
     for (size_t i = 0; good && i < STEP_COUNT; i++) {
         pass.step = step_order[i];
-        bool is_supported = can_force || pass.step != STEP_SHORTFALL;
         buffer_clear(&pass.rows);
         for (size_t row = 0; row < stock_list_count(list); row++) {
             bool has_amount = amount_of(list, stock_list_row(list, row), pass.step) > 0;
-            if (has_amount && stock_list_row(list, row)->is_created && is_supported) {
+            if (has_amount && stock_list_row(list, row)->is_created) {
                 buffer_append(&pass.rows, &row, sizeof row);
             } else if (has_amount && is_left_unapplied(import, list, row, pass.step)) {
                 has_unapplied[pass.step] = true;
@@ -237,7 +235,7 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
                                         .handle_result = handle_result};
         good = sending.count == 0 || sending_run(&sending);
     }
-    report_unapplied(import, has_unapplied, can_force);
+    report_unapplied(import, has_unapplied);
     buffer_free(&pass.rows);
     return good;
 }

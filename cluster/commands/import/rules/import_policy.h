@@ -8,7 +8,6 @@
 #include <holdfast/holdfast.h>
 
 #include "base/bytes.h"
-#include "cli/cli.h"
 
 /* A member is -1 if the file does not specify it. That setting of the stock level then stays
  * unchanged. */
@@ -35,16 +34,5 @@ void import_policy_append(struct buffer *out, struct import_policy wanted,
 
 /* Copies the specified values into a SetPolicy request. */
 void import_policy_fill(struct import_policy policy, hf_request *request);
-
-/*
- * Policies require ledger version IMPORT_POLICY_VERSION.
- *
- * import_ledger_version returns the highest ledger version that any endpoint reports, because a
- * lagging node may report an old one. The function asks no further endpoints once one reports
- * version `enough` or higher, and returns 0 if no endpoint answers. It waits for a new cluster
- * to raise its version.
- */
-#define IMPORT_POLICY_VERSION 2
-unsigned import_ledger_version(struct cli *cli, unsigned enough);
 
 #endif

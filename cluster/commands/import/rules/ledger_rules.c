@@ -1,5 +1,5 @@
 /*
- * ledger_rules.c - reads the ledger's version, settings and pending adjustments, which determine
+ * ledger_rules.c - reads the ledger's settings and pending adjustments, which determine
  * how it treats an import. See ledger_rules.h.
  */
 #include "ledger_rules.h"
@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "cli/setting_value.h"
-#include "import_policy.h"
 
 /* Returns false after reporting a failed read. A denied read does not count as failed. */
 static bool check_answered(struct cli *cli, hf_verdict verdict, const char *message)
@@ -17,11 +16,6 @@ static bool check_answered(struct cli *cli, hf_verdict verdict, const char *mess
         cli_fail_call(cli, verdict, message, NULL);
     }
     return is_answered;
-}
-
-void ledger_rules_read_version(struct ledger_rules *rules, struct cli *cli)
-{
-    rules->version = import_ledger_version(cli, IMPORT_SIGNED_VERSION);
 }
 
 bool ledger_rules_read_settings(struct ledger_rules *rules, struct cli *cli)
@@ -36,16 +30,6 @@ bool ledger_rules_read_settings(struct ledger_rules *rules, struct cli *cli)
     bool is_answered = check_answered(cli, verdict, settings->message);
     hf_free(settings);
     return is_answered;
-}
-
-bool ledger_rules_require(const struct ledger_rules *rules, struct cli *cli, unsigned version,
-                          const char *feature)
-{
-    return ledger_rules_have(rules, version) ||
-           cli_fail(cli, EXIT_CODE_REFUSED,
-                    "%s requires ledger version %u, but the cluster is at version %u; run "
-                    "holdfast cluster upgrade; nothing was changed",
-                    feature, version, rules->version);
 }
 
 bool ledger_is_empty(struct cli *cli, bool counts_retired, bool *is_empty)

@@ -113,17 +113,13 @@ static void apply_found(const struct ledger_rules *rules, const hf_v1_stock *sto
     level->on_hand = positive_part(level->found);
     level->shortfall = positive_part(-level->found);
     level->size = level->on_hand - stock->on_hand;
-    int64_t removed_marks = fit_marks(level, observed);
+    level->removed_marks = fit_marks(level, observed);
     level->changes = level->size != 0 || lots->differs || level->damaged != stock->damaged ||
-                     level->inspection != stock->inspection;
-    if (ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
-        level->removed_marks = removed_marks;
-        level->changes = level->changes || level->shortfall != stock->shortfall;
-        if (rules->larger_adjustments_wait) { /* going from -5 to 0 counts as 5 units */
-            level->size += stock->shortfall - level->shortfall;
-            if (llabs(lots->largest_change) > llabs(level->size)) {
-                level->size = lots->largest_change;
-            }
+                     level->inspection != stock->inspection || level->shortfall != stock->shortfall;
+    if (rules->larger_adjustments_wait) { /* going from -5 to 0 counts as 5 units */
+        level->size += stock->shortfall - level->shortfall;
+        if (llabs(lots->largest_change) > llabs(level->size)) {
+            level->size = lots->largest_change;
         }
     }
 }
@@ -158,8 +154,7 @@ struct level_prediction predict_level(const struct ledger_rules *rules, const hf
      * may have been clamped in this way therefore never raises the level. */
     bool may_be_clamped = observed->quantity == 0 && observed->net.confirmed &&
                           !observed->net.backordered && stock->confirmed != 0;
-    if (may_be_clamped && level.found > stock->on_hand - stock->shortfall &&
-        ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
+    if (may_be_clamped && level.found > stock->on_hand - stock->shortfall) {
         return unchanged_level(stock);
     }
     apply_found(rules, stock, observed, &level);

@@ -72,11 +72,7 @@ struct level_prediction {
     int64_t damaged;
     int64_t inspection;
     int64_t blocked;
-    /*
-     * The number of units that would no longer count as damaged or in inspection. It is 0 if the
-     * ledger version is below IMPORT_SIGNED_VERSION, because such a ledger does not report this
-     * number.
-     */
+    /* The number of units that would no longer count as damaged or in inspection. */
     int64_t removed_marks;
     const struct lot_prediction *lots;
 };

@@ -81,19 +81,10 @@ static enum stock_column quantity_column(const struct table_file *file)
 
 /* Returns whether a negative quantity is sent to the ledger unchanged. With --net-of confirmed,
  * a quantity is negative if the confirmed orders exceed the stock. Importing that quantity as 0
- * would create units. May connect to the cluster to read the ledger version. */
-static bool keeps_negative(struct stock_reader *reader)
+ * would create units. */
+static bool keeps_negative(const struct import *import)
 {
-    const struct import *import = reader->import;
-    if (!import->net.confirmed || import->negative_as_zero) {
-        return false;
-    }
-    if (!reader->has_rules && import->cli->exit_code == EXIT_CODE_DONE &&
-        cli_connect(import->cli)) {
-        ledger_rules_read_version(&reader->rules, import->cli);
-        reader->has_rules = true;
-    }
-    return reader->has_rules && ledger_rules_have(&reader->rules, IMPORT_SIGNED_VERSION);
+    return import->net.confirmed && !import->negative_as_zero;
 }
 
 /* Returns whether the current row is a remainder: the row of an export by lot that gives the units
@@ -145,8 +136,8 @@ static bool take_on_hand(struct stock_reader *reader, struct bytes sku, uint32_t
         held += held_units_mark_listed(reader->held, sku, warehouse);
     }
     *on_hand += held;
-    if (*on_hand < 0 &&
-        (keeps_negative(reader) || (is_exported_remainder(reader) && !reader->list->is_feed))) {
+    if (*on_hand < 0 && (keeps_negative(reader->import) ||
+                         (is_exported_remainder(reader) && !reader->list->is_feed))) {
         return true;
     }
     if (*on_hand < 0 && (reader->is_platform_export || reader->import->negative_as_zero)) {
@@ -158,10 +149,7 @@ static bool take_on_hand(struct stock_reader *reader, struct bytes sku, uint32_t
         remedies_add(table_file_remedies(file), "negative-as-zero", NULL);
         return table_file_refuse(file, column, error,
                                  "is negative; correct it, or use --negative-as-zero to import "
-                                 "oversold stock as 0%s",
-                                 reader->import->net.confirmed
-                                     ? "; a negative net figure requires ledger version 5"
-                                     : "");
+                                 "oversold stock as 0");
     }
     return (*on_hand >= 0 && *on_hand <= LIMIT_QUANTITY) ||
            table_file_refuse(file, column, error,
@@ -680,8 +668,6 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         .line_errors = line_errors,
         .may_spill = import->run_bytes > 0,
         .layout = stock_layout_of(file),
-        .has_rules = import->ledger_version != 0,
-        .rules.version = import->ledger_version,
         /* A layout's `marks` are unrelated to damaged units. They are the column names that
          * identify the program that wrote the file. */
         .is_platform_export = table_file_layout(file)->marks != NULL,

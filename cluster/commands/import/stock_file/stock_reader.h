@@ -5,7 +5,6 @@
 #define CLUSTER_STOCK_READER_H
 
 #include "commands/import/held_units.h"
-#include "commands/import/rules/ledger_rules.h"
 #include "commands/import/stock_layouts.h"
 #include "commands/import/stock_list.h"
 #include "files/exported_cell.h"
@@ -38,9 +37,6 @@ struct stock_reader {
     struct id_table stray_cells; /* the stock levels whose cell is in a row that is not theirs */
     uint64_t foreign_cell_line;  /* of the first row with has_foreign_cell, or 0 */
     struct unsellable_columns unsellable;
-    bool has_rules;
-    /* Fetched from the cluster only if a quantity is negative with --net-of. */
-    struct ledger_rules rules;
     /* The rows to report at the end, by reason. */
     struct noted_rows deleted;
     struct noted_rows without_quantity;

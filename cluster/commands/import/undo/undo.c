@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "cli/required_version.h"
 #include "cli/subcommand.h"
 #include "commands/import/rules/ledger_rules.h"
 #include "created_levels.h"
@@ -42,21 +43,6 @@ static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
     } else if (!dry_run && strcmp(pending->command, "undo_import") == 0) {
         report->adjustment = pending->adjustment;
     }
-}
-
-/* Checks the ledger version, and finds the import's adjustments that await approval. An earlier
- * request for this undo may be among them, and the undo must then not be requested again. Returns
- * false after reporting a failure. */
-static bool inspect_ledger(struct undo *undo)
-{
-    struct cli *cli = undo->cli;
-    struct ledger_rules rules = {0};
-    ledger_rules_read_version(&rules, cli);
-    if (!ledger_rules_have(&rules, IMPORT_SIGNED_VERSION)) {
-        return !dry_run || ledger_rules_require(&rules, cli, IMPORT_SIGNED_VERSION, "--dry-run");
-    }
-    undo->report.has_displaced_reports = true;
-    return pending_adjustments_visit(cli, note_pending, &undo->report);
 }
 
 static void accept_page(struct undo *undo, const hf_v1_command_result *page)
@@ -126,7 +112,9 @@ static void run_undo(struct cli *cli)
     struct undo undo = {.cli = cli,
                         .report = {.cli = cli, .import_id = import_id, .is_dry_run = dry_run}};
     const struct undo_report *report = &undo.report;
-    bool good = cli_connect(cli) && inspect_ledger(&undo);
+    /* An earlier request for this undo may await approval, and must then not be repeated. */
+    bool good = cli_require_ledger_version(cli) &&
+                pending_adjustments_visit(cli, note_pending, &undo.report);
     while (good && !report->totals.done && report->adjustment == 0) {
         char restored[READABLE_BYTES];
         good = undo_page(&undo);

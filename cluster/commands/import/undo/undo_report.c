@@ -137,12 +137,11 @@ static void print_warning(const struct undo_report *report, const hf_v1_failed_l
                  "send that report again, or count it",
                  level, is, line->available);
     } else {
-        cli_note(
-            cli, "%s %s at %" PRId64 " on hand, because it was set or counted after the import%s",
-            level, stays, line->available,
-            report->has_displaced_reports
-                ? ", or lacks a reported quantity that was lost because of the import; check it"
-                : "");
+        cli_note(cli,
+                 "%s %s at %" PRId64
+                 " on hand, because it was set or counted after the import, or lacks a reported "
+                 "quantity that was lost because of the import; check it",
+                 level, stays, line->available);
     }
     if (line->reason != HF_INSUFFICIENT_STOCK && !has_lots && !is_corrected) {
         warn_about_unrestored_lots(cli, line, level);

@@ -19,10 +19,6 @@ struct undo_report {
     struct cli *cli;
     const char *import_id;
     bool is_dry_run;
-    /* True if the ledger is new enough to also list the stock levels at which a quantity from
-     * another source was lost because of the import. For example, a SetStock may have been refused
-     * as stale because the import's quantity was newer. */
-    bool has_displaced_reports;
     hf_v1_undo_totals totals;
     uint64_t emptied; /* the stock levels that the import created, which are left without units */
     /* If the undo itself awaits approval, the id of its pending adjustment. Otherwise 0. */

@@ -163,8 +163,7 @@ static void lots_in_different_runs_are_merged(void **state)
 {
     (void)state;
     struct stock_list list;
-    const struct import import = {
-        .run_bytes = 100 * ROW_BYTES, .by_lot = true, .ledger_version = IMPORT_LOTS_VERSION};
+    const struct import import = {.run_bytes = 100 * ROW_BYTES, .by_lot = true};
     assert_false(read_list(&list, import, "s7,10,5,,L2\n"));
     assert_only_error("line 1204: sku \"s7\" repeats the lot of line 3;");
     assert_true(read_list(&list, import, "s7,10,30,,L3\ns7,10,500,,L1\n"));
