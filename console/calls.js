@@ -147,17 +147,23 @@ export async function readNow(method, request) {
   return reply;
 }
 
-/** Undefined if the user's role does not cover the call. @template T @param {Promise<T>} reply */
-export async function unlessDenied(reply) {
+/** @template T @param {string} code @param {Promise<T>} reply */
+async function unlessRefused(code, reply) {
   try {
     return await reply;
   } catch (error) {
-    if (error instanceof CallError && error.code === 'permission_denied') {
+    if (error instanceof CallError && error.code === code) {
       return undefined;
     }
     throw error;
   }
 }
+
+/** Undefined if the user's role does not cover the call. @template T @param {Promise<T>} reply */
+export const unlessDenied = (reply) => unlessRefused('permission_denied', reply);
+
+/** Undefined if the ledger version predates the records of a read, so that none exist. Reads fail with this code for no other reason. @template T @param {Promise<T>} reply */
+export const unlessUnsupported = (reply) => unlessRefused('failed_precondition', reply);
 
 /**
  * Its `ledgerTime` is the current one. The reply's is that of the last entry, which on a quiet day would date scans hours back.
@@ -315,7 +321,7 @@ export function unanswered() {
 
 /** @param {Command} command */
 function others(command) {
-  return unanswered().filter((each) => (each.id ?? each.request.requestId) !== (command.id ?? command.request.requestId));
+  return unanswered().filter((each) => each.id !== command.id);
 }
 
 /** A command that could not be retried after a reload is not sent. @param {Command} command */

@@ -2,7 +2,6 @@
 import { href } from './address.js';
 import { actorColumn, itemColumn, warehouseColumn } from './columns.js';
 import { el } from './dom.js';
-import { hasLedgerVersion } from './live.js';
 import { lotsColumn } from './lots/records.js';
 import { Table } from './table.js';
 import { activityName } from './terms.js';
@@ -153,7 +152,7 @@ export function activityChoice(chosen) {
     ['UNUSUAL', 'Unusual changes'],
   ];
   const options = choices.map(([value, text]) => el('option', { value, selected: value === chosen }, text));
-  return el('select', { name: 'activity', 'aria-label': 'Activity', hidden: !hasLedgerVersion(5) }, options);
+  return el('select', { name: 'activity', 'aria-label': 'Activity' }, options);
 }
 
 /** The table's filter for such a choice. @param {string} op empty: all rows */

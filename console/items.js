@@ -1,8 +1,7 @@
 // The names and barcodes of SKUs, cached so that any page can show a name beside a SKU.
 import { stockHref } from "./address.js";
-import { CallError, read } from "./calls.js";
+import { CallError, read, unlessUnsupported } from "./calls.js";
 import { el } from "./dom.js";
-import { health } from "./live.js";
 import { chunks } from "./paging.js";
 import { name } from "./words.js";
 
@@ -15,20 +14,15 @@ const MAX_CACHED = 200000;
 const cache = new Map();
 let expiredAt = -Infinity;
 
-/** Items exist from ledger version 4. Until the node has reported its version, assume that they do. */
-export function hasItems() {
-  return (health.status?.ledgerVersion ?? 4) >= 4;
-}
-
 /** Reads items from the node, and caches them. @param {string[]} skus @returns {Promise<Map<string, Item>>} */
 export async function readItems(skus) {
   /** @type {Map<string, Item>} */
   const found = new Map();
-  for (const some of hasItems() ? chunks([...new Set(skus)]) : []) {
+  for (const some of chunks([...new Set(skus)])) {
     const loadedAt = performance.now();
-    /** @type {import('./messages.d.ts').BatchGetItemsResponse} */
-    const { items } = await read("BatchGetItems", { skus: some });
-    items.forEach((item) => found.set(item.sku, item));
+    /** @type {import('./messages.d.ts').BatchGetItemsResponse | undefined} */
+    const reply = await unlessUnsupported(read("BatchGetItems", { skus: some }));
+    reply?.items.forEach((item) => found.set(item.sku, item));
     some.forEach((sku) => cache.set(sku, { item: found.get(sku), loadedAt }));
   }
   return found;

@@ -25,11 +25,6 @@ export async function loadStatus() {
   health.status ??= status;
 }
 
-/** Whether the cluster has the rules of this ledger version. False until the node has reported it. @param {number} version */
-export function hasLedgerVersion(version) {
-  return (health.status?.ledgerVersion ?? 0) >= version;
-}
-
 /** A worker's address, for browsers that take none from a mere text under this page's policy. */
 function workerAddress() {
   const address = new URL('./feed_worker.js', import.meta.url).href;

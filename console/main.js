@@ -12,6 +12,7 @@ import { showHealth } from './health.js';
 import { expireItems } from './items.js';
 import { listenToKeys, showKeys } from './keys.js';
 import { noteLeader } from './leadership.js';
+import { showVersionNotice, versionNotice } from './ledger_version.js';
 import { follow, health, ledgerNow, loadStatus, watch } from './live.js';
 import { countApprovals, listenToMenu, markPage, offerPages } from './menu.js';
 import { warn } from './notices.js';
@@ -167,7 +168,7 @@ async function open() {
     return; // somebody has gone on
   }
   document.title = `${page.title} · Holdfast`;
-  fill(main, trouble, reminders, page.node);
+  fill(main, versionNotice, trouble, reminders, page.node);
   countDown(ledgerNow());
   markPage(menu ?? '');
   scrollTo(0, places.get(place) ?? 0);
@@ -248,6 +249,7 @@ function onNews(news) {
     noteLeader(health.status);
   }
   showHealth();
+  showVersionNotice();
   offerPages();
   void countApprovals();
   if (page !== undefined && (page.heeds?.(news) || news.began || !health.live)) {
@@ -288,8 +290,9 @@ const reason = takeRestartReason();
 if (reason !== '') {
   warn(reason);
 }
-// Pages need the warehouses' names, the user's scope and the ledger version. If they cannot be read, the first refresh reports the failure.
+// Pages need the warehouses' names, the user's scope and the node's status. If they cannot be read, the first refresh reports the failure.
 void Promise.allSettled([loadWarehouses(), loadScope(), loadStatus()]).then(() => {
+  showVersionNotice();
   offerPages();
   addEventListener('hashchange', open);
   return open();

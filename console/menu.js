@@ -1,7 +1,6 @@
 // The menu: the current page, the number of pending approvals, and the button that opens it on a narrow screen.
 import { CallError } from "./calls.js";
 import { byId, el, fill, set } from "./dom.js";
-import { supportsLots } from "./lots/records.js";
 import { COSTLY_REST_MS } from "./pacing.js";
 import { readAll } from "./paging.js";
 import { mayStockSome } from "./scope.js";
@@ -27,9 +26,8 @@ export function markPage(page) {
   }
 }
 
-/** Hides the pages that the ledger version or the user's roles lack. */
+/** Hides the pages that the user's roles lack. */
 export function offerPages() {
-  byId("lots").hidden = !supportsLots();
   byId("import").hidden = !mayStockSome();
 }
 

@@ -1,5 +1,4 @@
 // Finds stock levels by the names of their items, for a list of stock that is too long to be filtered in the browser.
-import { hasItems } from "./items.js";
 import { readAll } from "./paging.js";
 import { mayRead } from "./scope.js";
 import { readSums, stockLevels } from "./stock_sums.js";
@@ -36,7 +35,7 @@ async function inAllWarehouses(skus, signal) {
  * @param {string} text @param {StockFilter} filter @param {Stock[]} listed the first rows of the list @param {AbortSignal} signal
  */
 export async function readNamedStock(text, filter, listed, signal) {
-  if (!hasItems() || !/[\p{L}\p{N}]/u.test(text) || new TextEncoder().encode(text).length > MAX_QUERY_BYTES) {
+  if (!/[\p{L}\p{N}]/u.test(text) || new TextEncoder().encode(text).length > MAX_QUERY_BYTES) {
     return [];
   }
   const { skuPrefix, warehouse } = filter;

@@ -2,7 +2,7 @@
 //
 // A list with a `next` token is partial, and never shows that there is "none". Pass that on to Table.setPartial, or use
 // readWhole.
-import { CallError, read } from "./calls.js";
+import { CallError, read, unlessUnsupported } from "./calls.js";
 import { number } from "./words.js";
 
 export const MAX_PAGE_SIZE = 1000;
@@ -31,7 +31,10 @@ export async function readAll(method, part, request, count, signal, { from = "",
   do {
     const pageSize = keep ? MAX_PAGE_SIZE : Math.min(count - rows.length, MAX_PAGE_SIZE);
     /** @type {any} */
-    const page = await read(method, { ...request, pageToken: next, pageSize }, signal);
+    const page = await unlessUnsupported(read(method, { ...request, pageToken: next, pageSize }, signal));
+    if (page === undefined) {
+      return { rows: [], next: "", pages };
+    }
     rows.push(...(keep ? page[part].filter(keep) : page[part]));
     next = page.nextPageToken;
     pages++;

@@ -1,12 +1,9 @@
 // Recording a movement that has already happened, although the ledger has too few units for it.
 import { el } from "../dom.js";
-import { hasLedgerVersion } from "../live.js";
 import { checkField, field, hint, Slip, timeOf } from "./fields.js";
 
 /** Too few units. A task that has `canForce` then offers to record the movement anyway. */
 export class Shortage extends Slip {}
-
-export const canForce = () => hasLedgerVersion(5);
 
 export function occurredField() {
   const about = hint("Optional. If the stock was counted since, the units are not removed a second time.");

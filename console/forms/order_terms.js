@@ -1,4 +1,4 @@
-// The optional terms of a new order: its channel, pool, fill mode and purchase limit. All need ledger version 5.
+// The optional terms of a new order: its channel, pool, fill mode and purchase limit.
 import { el } from "../dom.js";
 import { ledgerNow } from "../live.js";
 import { ownChannels } from "../scope.js";
@@ -94,7 +94,7 @@ export function purchaseLimitText({ key, maximum, until, sku }) {
   return `${counted(maximum, "unit")}${sku && ` of ${nameText(sku)}`} for ${nameText(key)} until ${timeText(until ?? "")}`;
 }
 
-/** The terms as request fields and preview rows. Unused ones are undefined, so that older ledgers accept the request. @param {FormData} data */
+/** The terms as request fields and preview rows. @param {FormData} data */
 export function termsOf(data) {
   const [pool, near, fill] = ["pool", "near", "fill"].map((name) => textOf(data, name) || undefined);
   const typed = textOf(data, "channel");

@@ -7,7 +7,8 @@
 // While a dialog is open, it gets all scans. The entries of its list go with the command, and return if that is refused.
 import { CallError, forget, newCommand } from "../calls.js";
 import { el, fill } from "../dom.js";
-import { ledgerNow } from "../live.js";
+import { requireLedgerVersion, versionRefusal } from "../ledger_version.js";
+import { health, ledgerNow } from "../live.js";
 import { warn } from "../notices.js";
 import { offerToPage, takeScans } from "../scanning/scanner.js";
 import { resumeForm, storeForm } from "../scanning/stored_form.js";
@@ -15,7 +16,7 @@ import { showReminders, unsentText } from "../scanning/unsent.js";
 import { ownName, userName } from "../session.js";
 import { counted, nameText } from "../words.js";
 import { checkField, field, fieldRow, Question, Slip, textOf, trimmedOf, wordField } from "./fields.js";
-import { canForce, forceFields, Shortage } from "./force.js";
+import { forceFields, Shortage } from "./force.js";
 import {
   askAboutExpired,
   endSending,
@@ -146,7 +147,7 @@ class TaskDialog {
       autocomplete: "name",
     });
     actor.hidden = userName() !== ""; // the history records the authenticated user
-    this.force = task.canForce && canForce() ? forceFields() : undefined;
+    this.force = task.canForce ? forceFields() : undefined;
     this.continueButton = el("button", { class: "first" }, "Continue");
     this.form = el(
       "form",
@@ -194,7 +195,10 @@ class TaskDialog {
     // Typing replaces a proposed id.
     /** @type {HTMLInputElement | null} */ (this.form.querySelector("[name=id]:focus"))?.select();
     showReminders();
-    if (task.skipsForm && !remoteHint() && this.form.checkValidity()) {
+    const refusal = versionRefusal(health.status);
+    if (refusal) {
+      this.#complain(refusal); // before the form is filled in
+    } else if (task.skipsForm && !remoteHint() && this.form.checkValidity()) {
       void this.#skipForm();
     }
   }
@@ -319,6 +323,7 @@ class TaskDialog {
 
   /** Plans again if scans arrive meanwhile, so that the preview has them all. @param {FormData} data */
   async #preview(data) {
+    await requireLedgerVersion();
     const reason = this.task.reasons ? trimmedOf(data, "reason", "Reason") : "";
     for (;;) {
       const plan = await this.task.plan(data);

@@ -1,6 +1,5 @@
 // Keeps an import from overwriting what changes after its preview. cluster/commands/import/edits/basis.h has the rule.
 import { outcomeOf, send } from "../calls.js";
-import { hasLedgerVersion } from "../live.js";
 
 /** @typedef {import('../calls.js').Command} Command */
 /** @typedef {import('../calls.js').Outcome} Outcome */
@@ -11,7 +10,7 @@ import { hasLedgerVersion } from "../live.js";
 const MAX_RENEWALS = 20;
 
 /** The field that makes a command fail after any change of its stock level. @param {Stock} [stock] */
-export const expectedIndex = (stock) => (hasLedgerVersion(7) ? { expectedLastIndex: stock?.lastIndex ?? 0 } : {});
+export const expectedIndex = (stock) => ({ expectedLastIndex: stock?.lastIndex ?? 0 });
 
 /** @param {Stock | undefined} stock @param {(keyof Stock)[]} parts @returns {Basis} */
 export const basisOf = (stock, parts) => Object.fromEntries(parts.map((part) => [part, stock?.[part] ?? 0]));

@@ -1,7 +1,6 @@
 // Turns the rows of a file into commands, each with its rows of the preview. What already matches the ledger gets none.
 import { el } from "../dom.js";
 import { itemLabel, readItems } from "../items.js";
-import { hasLedgerVersion } from "../live.js";
 import { mayStock } from "../scope.js";
 import { shift, subject } from "../tasks/levels.js";
 import { policyDifference, policyParts } from "../tasks/policies.js";
@@ -30,7 +29,7 @@ const MARKS = /** @type {const} */ ([
 ]);
 
 /** As with the holdfast command, marks apply on request and to a new stock level. @param {Pair} pair */
-const takesMarks = ({ row, stock }) => hasLedgerVersion(5) && (row.statesMarks === true || stock === undefined);
+const takesMarks = ({ row, stock }) => row.statesMarks === true || stock === undefined;
 
 /** @param {Pair} pair */
 function hasOmittedValues(pair) {
@@ -77,7 +76,7 @@ function quantityEntry(pair, onHand, common) {
   return { method: "SetStock", request, sku, warehouse, line, units, changes, basis };
 }
 
-/** @param {Pair[]} pairs @param {{importId?: string}} common fields of each SetStock @param {boolean} isFeed @returns {Entries} */
+/** @param {Pair[]} pairs @param {{importId: string}} common fields of each SetStock @param {boolean} isFeed @returns {Entries} */
 export function levelEntries(pairs, common, isFeed) {
   /** @type {Entry[]} */
   const entries = [];

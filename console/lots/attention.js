@@ -1,6 +1,6 @@
 // The Overview's notice of lots in stock that are recalled, expired or about to expire, and of the date check.
 import { href } from "../address.js";
-import { read, unlessDenied } from "../calls.js";
+import { unlessDenied } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { ledgerNow } from "../live.js";
 import { paced } from "../pacing.js";
@@ -8,13 +8,14 @@ import { readAll } from "../paging.js";
 import { mayRead } from "../scope.js";
 import { unitsOf } from "../tasks/levels.js";
 import { counted, updatedAgo } from "../words.js";
-import { DAY_MS, isBlocked, MAX_LOT_ROWS, supportsLots } from "./records.js";
+import { DAY_MS, isBlocked, MAX_LOT_ROWS } from "./records.js";
 import { unlessFailed } from "./unverified.js";
 
 /** @typedef {import('../messages.d.ts').LotStock} LotStock */
 
 const SOON_DAYS = 7;
 const MAX_STOCK_PAGES = 20;
+const MAX_DATE_CHECKS = 100;
 const MAX_RECALL_PAGES = 5;
 const MAX_UNDATED_RECALLS = 20;
 const END_OF_TIME = "9999-12-31T23:59:59Z";
@@ -54,16 +55,18 @@ async function readLots(warehouse, signal) {
 
 /** One page bounds the node's work. @param {number} warehouse @param {AbortSignal} signal */
 async function dateCheckLink(warehouse, signal) {
-  /** @type {import('../messages.d.ts').ListUnverifiedStockResponse | undefined} */
-  const page = await unlessFailed(read("ListUnverifiedStock", { warehouse, dateCheck: true }, signal));
+  const request = { warehouse, dateCheck: true };
+  const page = await unlessFailed(
+    readAll("ListUnverifiedStock", "rows", request, MAX_DATE_CHECKS, signal, { maxPages: 1 }),
+  );
   if (!page) {
     return [" Cannot tell which shelves need a date check."];
   }
   const count = page.rows.length;
-  if (count === 0 && !page.nextPageToken) {
+  if (count === 0 && !page.next) {
     return [];
   }
-  const shelves = `${page.nextPageToken ? "At least " : ""}${counted(count, "shelf needs", "shelves need")} a date check`;
+  const shelves = `${page.next ? "At least " : ""}${counted(count, "shelf needs", "shelves need")} a date check`;
   const link = el("a", { href: href(["lots"], { show: "dates", warehouse }) }, count ? shelves : "Open the date check");
   return [" ", link, "."];
 }
@@ -94,13 +97,11 @@ export function lotsPart(chosenWarehouse) {
   /** @param {AbortSignal} signal */
   async function show(signal) {
     const warehouse = chosenWarehouse();
-    if (supportsLots()) {
-      const list = await unlessDenied(readLots(warehouse, signal));
-      const dateCheck = await dateCheckLink(warehouse, signal);
-      signal.throwIfAborted();
-      fill(node, list && noticeOf(list, warehouse, dateCheck));
-    }
+    const list = await unlessDenied(readLots(warehouse, signal));
+    const dateCheck = await dateCheckLink(warehouse, signal);
+    signal.throwIfAborted();
+    fill(node, list && noticeOf(list, warehouse, dateCheck));
   }
 
-  return { node, refresh: paced(() => [chosenWarehouse(), supportsLots()], show) };
+  return { node, refresh: paced(chosenWarehouse, show) };
 }

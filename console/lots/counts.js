@@ -3,7 +3,7 @@ import { Slip } from "../forms/fields.js";
 import { levelsNow, unitsOf } from "../tasks/levels.js";
 import { nameText } from "../words.js";
 import { namedLots, previewLots, UNASSIGNED_CAUTION } from "./preview.js";
-import { isBlocked, readLotStock, supportsLots } from "./records.js";
+import { isBlocked, readLotStock } from "./records.js";
 
 /** @typedef {import('../messages.d.ts').CountedLine} CountedLine */
 /** @typedef {{sku: string, quantity: number, lots: import('./preview.js').EnteredLot[]}} EnteredLine */
@@ -51,7 +51,7 @@ async function previewLine({ sku, quantity, lots }, warehouse, hasLots, addedTo)
  * @param {Map<string, CountedLine>} [addedTo] the earlier submissions, unless they are replaced
  */
 export async function previewCountedLots(lines, warehouse, addedTo) {
-  const levels = supportsLots() ? await levelsNow(lines.map(({ sku }) => ({ sku, warehouse }))) : [];
+  const levels = await levelsNow(lines.map(({ sku }) => ({ sku, warehouse })));
   const previews = [];
   for (const [i, line] of lines.entries()) {
     previews.push(await previewLine(line, warehouse, levels[i]?.hasLots ?? false, addedTo?.get(line.sku)));

@@ -3,7 +3,7 @@ import { unlessDenied } from "../calls.js";
 import { Slip } from "../forms/fields.js";
 import { levelsNow } from "../tasks/levels.js";
 import { nameText, number } from "../words.js";
-import { hasExpired, isBlocked, lotNow, lotText, readLotStock, statusOf, supportsLots } from "./records.js";
+import { hasExpired, isBlocked, lotNow, lotText, readLotStock, statusOf } from "./records.js";
 
 /** @typedef {{sku: string, warehouse: number, quantity: number}} Line */
 
@@ -24,7 +24,7 @@ async function proposalFor(line) {
 
 /** For each line, a text such as "pick 3 of lot L1", or "" if it has no lots. @param {Line[]} lines */
 export async function proposePicks(lines) {
-  const levels = supportsLots() ? await unlessDenied(levelsNow(lines)) : undefined;
+  const levels = await unlessDenied(levelsNow(lines));
   const texts = [];
   for (const [i, line] of lines.entries()) {
     texts.push(levels?.[i]?.hasLots ? await proposalFor(line) : "");
@@ -34,7 +34,7 @@ export async function proposePicks(lines) {
 
 /** Throws a Slip if none of these lines may ship the lot. @param {Line[]} lines @param {string} sku @param {string} [lot] */
 export async function refuseBlockedLot(lines, sku, lot) {
-  const record = lot && supportsLots() && (await lotNow(sku, lot));
+  const record = lot && (await lotNow(sku, lot));
   if (!record) {
     return;
   }

@@ -3,7 +3,7 @@ import { el } from "../dom.js";
 import { field, fieldRow, hint, optionalQuantityOf, selectField, Slip, textOf } from "../forms/fields.js";
 import { subject } from "../tasks/levels.js";
 import { counted, span } from "../words.js";
-import { DAY_MS, supportsLots } from "./records.js";
+import { DAY_MS } from "./records.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
 /** @typedef {import('../messages.d.ts').Stock} Stock */
@@ -45,7 +45,7 @@ export function lotPolicyFields(stock) {
     stock?.lotsRequired ? "yes" : "",
   );
   const fields = el("div", { class: "stack" }, fieldRow(...periods), required);
-  return supportsLots() && el("details", { open: stock?.hasLots }, el("summary", {}, "Lots and expiry dates"), fields);
+  return el("details", { open: stock?.hasLots }, el("summary", {}, "Lots and expiry dates"), fields);
 }
 
 /** Leaves out what the user has not edited, so that it cannot undo someone else's change. @param {FormData} data @param {Stock} [shown] */

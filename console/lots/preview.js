@@ -16,9 +16,9 @@ import { expiryFields, hasExpired, isBlocked, lotNow, lotText, readLotStock, sta
 export const UNASSIGNED_CAUTION = "Units without a lot never expire, and no recall blocks them.";
 export const ASSUMED_CAUTION = "No lot is named, so the ledger assumes one, and may be wrong.";
 
-/** The `lots` of a request. Undefined if there are none, so that it works below ledger version 5. @param {EnteredLot[]} lots */
+/** The `lots` of a request. @param {EnteredLot[]} lots */
 export function namedLots(lots) {
-  return lots.length === 0 ? undefined : lots.map(({ expires, ...lot }) => ({ ...lot, ...expiryFields(expires) }));
+  return lots.map(({ expires, ...lot }) => ({ ...lot, ...expiryFields(expires) }));
 }
 
 /** Adds up the rows for one lot in one stock level. @param {EnteredLot[]} lots */

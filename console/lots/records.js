@@ -3,7 +3,7 @@ import { href } from "../address.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import { Slip } from "../forms/fields.js";
-import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { ledgerNow } from "../live.js";
 import { readWhole } from "../paging.js";
 import { name, nameText } from "../words.js";
 
@@ -13,8 +13,6 @@ import { name, nameText } from "../words.js";
 
 export const DAY_MS = 86400000;
 export const MAX_LOT_ROWS = 10000;
-
-export const supportsLots = () => hasLedgerVersion(5);
 
 /** The request fields for a printed date, which ends at the next midnight in the browser's time zone. @param {string} expires YYYY-MM-DD, or empty */
 export function expiryFields(expires) {

@@ -1,6 +1,6 @@
 // One lot: where its units are, where they came from, and which orders got them.
 import { href } from "../address.js";
-import { read } from "../calls.js";
+import { read, unlessUnsupported } from "../calls.js";
 import { actorColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { referenceOf } from "../history.js";
@@ -210,9 +210,9 @@ export function lotPage({ path: [, sku = "", lot = ""] }) {
     title: `Lot ${about}`,
     node: el("div", {}, heading(["Lot ", name(lot)], edit, block, unblock), head, traced),
     async refresh(signal) {
-      /** @type {import('../messages.d.ts').ListLotsResponse} */
-      const { lots } = await read("ListLots", { sku, lot }, signal);
-      const found = lots.find((each) => each.sku === sku && each.lot === lot);
+      /** @type {import('../messages.d.ts').ListLotsResponse | undefined} */
+      const reply = await unlessUnsupported(read("ListLots", { sku, lot }, signal));
+      const found = reply?.lots.find((each) => each.sku === sku && each.lot === lot);
       const [stock] = await Promise.all([found ? readLotStock(found, signal) : [], loadItems([sku])]);
       signal.throwIfAborted();
       record = found;

@@ -6,7 +6,7 @@ import { choice, filterForm, warehouseChoice } from "../filter.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
 import { expiredPart } from "../lots/expired.js";
-import { DAY_MS, hasExpired, lotLink, readLotStock, statusOf, supportsLots } from "../lots/records.js";
+import { DAY_MS, hasExpired, lotLink, readLotStock, statusOf } from "../lots/records.js";
 import { writeOffLot } from "../lots/tasks.js";
 import { CANNOT_TELL, countButton, readUnverified, reasonText, unlessFailed } from "../lots/unverified.js";
 import { action, heading, mark, panel, section } from "../page.js";
@@ -132,7 +132,7 @@ export function lotsSection(sku) {
     async refresh(stock, signal) {
       const [rows, levels] = await Promise.all([
         stock?.hasLots ? readLotStock(stock, signal) : [],
-        stock && supportsLots() ? unlessFailed(readUnverified(stock, signal)) : [],
+        stock ? unlessFailed(readUnverified(stock, signal)) : [],
       ]);
       signal.throwIfAborted();
       await table.show(rows);
@@ -250,10 +250,6 @@ export function lotsPage(address, again) {
     title: "Lots",
     node: el("div", {}, heading("Lots", tools), panel([form], body)),
     async refresh(signal) {
-      if (!supportsLots()) {
-        fill(body, el("p", { class: "empty" }, "Lots need ledger version 5."));
-        return;
-      }
       const [list, filter, whenEmpty] = view();
       days.hidden = list !== expiring;
       warehouse.hidden = list === records || warehouse.options.length < 2;

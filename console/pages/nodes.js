@@ -2,6 +2,7 @@
 import { status as ask } from '../calls.js';
 import { el, fill } from '../dom.js';
 import { leads, noteLeader } from '../leadership.js';
+import { REQUIRED_VERSION } from '../ledger_version.js';
 import { facts, heading, panel, section } from '../page.js';
 import { Table } from '../table.js';
 import { change, number, size, span, time, word } from '../words.js';
@@ -95,8 +96,9 @@ export function troublesOf(status) {
     ['warn', status.historyWaits && 'History past its retention period is kept until it is exported. Run: holdfast export history --done FILE'],
     [
       'warn',
-      status.ledgerVersionReady > status.ledgerVersion &&
-        `All members support ledger version ${status.ledgerVersionReady} (current: ${status.ledgerVersion}). Raising it cannot be undone. Upgrade the gateways, the archiver and the backup machine first, then run: holdfast cluster upgrade`,
+      status.ledgerVersion >= REQUIRED_VERSION &&
+        status.ledgerVersionReady > status.ledgerVersion &&
+        `All members support ledger version ${status.ledgerVersionReady} (current: ${status.ledgerVersion}). Raising it cannot be undone. Upgrade the gateways, the archiver and the backup machine first, then run: holdfast cluster upgrade --to ${status.ledgerVersionReady}`,
     ],
   ];
   return /** @type {[string, string][]} */ (troubles.filter(([, words]) => words));

@@ -5,7 +5,7 @@ import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { filterForm, warehouseChoice } from "../filter.js";
 import { pageOf } from "../history.js";
-import { hasItems, loadItems } from "../items.js";
+import { loadItems } from "../items.js";
 import { health, ledgerNow } from "../live.js";
 import { lotsPart } from "../lots/attention.js";
 import { action, heading, mark, primaryAction, section } from "../page.js";
@@ -288,12 +288,10 @@ const ORDERS = {
   key: (row) => row.orderId,
   whenEmpty: "No confirmed orders are waiting.",
   target: (warehouse) => href(["orders"], { state: "confirmed", warehouse }),
-  read: async (warehouse, signal) =>
-    hasItems()
-      ? readAll("ListOrders", "orders", { confirmedOnly: true, warehouse }, MAX_ORDERS, signal, {
-          maxPages: MAX_ORDER_PAGES,
-        })
-      : { rows: [], next: "", pages: 0 },
+  read: (warehouse, signal) =>
+    readAll("ListOrders", "orders", { confirmedOnly: true, warehouse }, MAX_ORDERS, signal, {
+      maxPages: MAX_ORDER_PAGES,
+    }),
   describe: ([oldest]) => [oldest && waitingMs(oldest) > 0 ? `oldest: ${span(waitingMs(oldest))}` : "confirmed"],
   isChangedBy: (row) => row.confirmedAfter !== row.confirmedBefore,
   isAnnounced: true,
@@ -423,9 +421,7 @@ function firstSteps() {
       action("Import a file", "", () => (location.hash = "#/import")),
       "Bring your stock list from a spreadsheet or a shop.",
     ),
-    hasItems() &&
-      mayStock("", 0) &&
-      step(action("Load sample data", "", loadSampleData), "Try the console with a small tea shop."),
+    mayStock("", 0) && step(action("Load sample data", "", loadSampleData), "Try the console with a small tea shop."),
   ];
   return section("There is no stock yet", [], mayStockSome() && el("ul", { class: "steps plain" }, steps));
 }

@@ -1,6 +1,5 @@
 // The pools, as a section of the warehouses page.
 import { el } from "../dom.js";
-import { hasLedgerVersion } from "../live.js";
 import { action, section } from "../page.js";
 import { mayStock } from "../scope.js";
 import { Table } from "../table.js";
@@ -34,7 +33,6 @@ const columns = [
   },
 ];
 
-/** Hidden below ledger version 5. */
 export function poolsSection() {
   const whenEmpty = "No pools. An order that names a pool is placed in its warehouses, optionally the nearest first.";
   const table = new Table("Pools", columns, ({ pool }) => pool, whenEmpty);
@@ -44,10 +42,8 @@ export function poolsSection() {
     node,
     /** @param {AbortSignal} signal */
     async refresh(signal) {
-      if (hasLedgerVersion(5)) {
-        await table.show(await readPools(signal));
-        node.hidden = false;
-      }
+      await table.show(await readPools(signal));
+      node.hidden = false;
     },
   };
 }

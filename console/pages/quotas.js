@@ -1,7 +1,7 @@
 // The quotas of a stock level, as a section of its page.
 import { action, mark, section } from "../page.js";
 import { el } from "../dom.js";
-import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { ledgerNow } from "../live.js";
 import { mayStock } from "../scope.js";
 import { Table } from "../table.js";
 import { editQuota, limitText, periodText, readQuotas, removeQuota } from "../tasks/quotas.js";
@@ -70,7 +70,7 @@ export function quotasSection(key) {
     node,
     /** @param {boolean} isStocked @param {AbortSignal} signal */
     async refresh(isStocked, signal) {
-      const quotas = isStocked && hasLedgerVersion(5) ? await readQuotas(key, signal) : [];
+      const quotas = isStocked ? await readQuotas(key, signal) : [];
       signal.throwIfAborted();
       await table.show(quotas);
       node.hidden = quotas.length === 0;

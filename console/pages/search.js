@@ -6,8 +6,6 @@ import { itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { Slip } from "../forms/fields.js";
 import { pageOf } from "../history.js";
-import { hasItems } from "../items.js";
-import { supportsLots } from "../lots/records.js";
 import { heading, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { itemsWithBarcode, matchLabel } from "../scanning/codes.js";
@@ -61,7 +59,7 @@ async function skusOf(method, part, request, signal) {
 }
 
 /** @param {object} request @param {AbortSignal} [signal] */
-const itemSkus = async (request, signal) => (hasItems() ? skusOf("SearchItems", "items", request, signal) : []);
+const itemSkus = (request, signal) => skusOf("SearchItems", "items", request, signal);
 
 /** @param {string} barcode */
 const barcodedSkus = async (barcode) => (await ifPossible(itemsWithBarcode(barcode)))?.map(({ sku }) => sku) ?? [];
@@ -98,7 +96,7 @@ const spellings = (text) => [...new Set([text, text.trim(), text.trim().toUpperC
 async function lookUpLabel(code) {
   try {
     const { sku, label: { lot = "" } = {} } = await matchLabel(code);
-    const isKnown = lot !== "" && supportsLots() && (await skusOf("ListLots", "lots", { sku, lot })).length > 0;
+    const isKnown = lot !== "" && (await skusOf("ListLots", "lots", { sku, lot })).length > 0;
     return { address: isKnown ? href(["lot", sku, lot]) : stockHref(sku, 0) };
   } catch (error) {
     if (error instanceof Slip) {
@@ -163,7 +161,7 @@ async function lotsNamed(lot, signal) {
 
 /** @param {string[]} names @param {AbortSignal} signal */
 async function findLots(names, signal) {
-  const lists = supportsLots() ? await Promise.all(names.map((lot) => lotsNamed(lot, signal))) : [];
+  const lists = await Promise.all(names.map((lot) => lotsNamed(lot, signal)));
   return { rows: lists.flatMap(({ rows }) => rows), hasMore: lists.some(({ hasMore }) => hasMore) };
 }
 

@@ -1,10 +1,9 @@
 // Deliveries from suppliers and transfers between warehouses: the list, and one of them.
 import { href } from "../address.js";
-import { read } from "../calls.js";
+import { read, unlessUnsupported } from "../calls.js";
 import { actorColumn, itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { choice, destinationChoice, filterForm } from "../filter.js";
-import { hasItems } from "../items.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
 import { lotsColumn } from "../lots/records.js";
@@ -192,14 +191,11 @@ export function transfersPage(address, again) {
   };
 }
 
-/** Below ledger version 4, closed transfers are not kept. @param {string} transferId @param {AbortSignal} [signal] */
+/** @param {string} transferId @param {AbortSignal} [signal] */
 export async function closedTransfer(transferId, signal) {
-  if (!hasItems()) {
-    return undefined;
-  }
-  /** @type {import('../messages.d.ts').GetTransferResponse} */
-  const { transfer } = await read("GetTransfer", { transferId, closed: true }, signal);
-  return transfer;
+  /** @type {import('../messages.d.ts').GetTransferResponse | undefined} */
+  const reply = await unlessUnsupported(read("GetTransfer", { transferId, closed: true }, signal));
+  return reply?.transfer;
 }
 
 /** @param {Transfer} transfer */

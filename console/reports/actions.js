@@ -3,7 +3,6 @@ import { el } from "../dom.js";
 import { fieldRow, selectField, Slip, textOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
-import { hasItems } from "../items.js";
 import { mayStock } from "../scope.js";
 import { countIdField, countIdOf, planCount } from "../tasks/counts.js";
 import { planPolicies } from "../tasks/policies.js";
@@ -85,13 +84,13 @@ export function applySuggestions(request, selected, table) {
           ? [{ sku, warehouse, policy: { safetyStock, lowStockThreshold: Number(reorder.suggestedLowStockThreshold) } }]
           : [];
       });
-      const importId = hasItems() ? newImportId() : undefined;
+      const importId = newImportId();
       const plan = await planPolicies(wanted, importId);
       return {
         ...plan,
-        onSend: () => importId && rememberImport(importId, "Reorder suggestions", plan.steps.length),
+        onSend: () => rememberImport(importId, "Reorder suggestions", plan.steps.length),
         onUnchanged: () => forgetImport(importId),
-        done: async (outcome) => [...(await plan.done(outcome)), importId && " You can undo this on the Import page."],
+        done: async (outcome) => [...(await plan.done(outcome)), " You can undo this on the Import page."],
       };
     },
   });

@@ -1,8 +1,7 @@
 // Finds the SKU that a scanned or typed code stands for. Lists are filtered by the user's scope, so these lookups work
 // with any role.
-import { read, unlessDenied } from "../calls.js";
+import { read, unlessDenied, unlessUnsupported } from "../calls.js";
 import { Slip } from "../forms/fields.js";
-import { hasItems } from "../items.js";
 import { readAll } from "../paging.js";
 import { readStockedSkus } from "../sku_list.js";
 import { nameText } from "../words.js";
@@ -27,7 +26,7 @@ export class UnclearCode extends Slip {
 
 /** @param {object} request @returns {Promise<Item[]>} */
 async function searchItems(request) {
-  const found = hasItems() ? await unlessDenied(readAll("SearchItems", "items", request, MAX_MATCHES)) : undefined;
+  const found = await unlessDenied(readAll("SearchItems", "items", request, MAX_MATCHES));
   return found?.rows ?? [];
 }
 
@@ -56,7 +55,7 @@ export async function matchesOf(text) {
 /** @param {string} code */
 async function isItem(code) {
   /** @type {import('../messages.d.ts').GetItemResponse | undefined} */
-  const reply = hasItems() ? await unlessDenied(read("GetItem", { sku: code })) : undefined;
+  const reply = await unlessDenied(unlessUnsupported(read("GetItem", { sku: code })));
   return reply?.item !== undefined;
 }
 
@@ -106,7 +105,7 @@ async function exactSku(code) {
 
 /** The SKU of the only item with exactly this name, in any case. @param {string} text */
 async function skuNamed(text) {
-  if (!hasItems() || !/[\p{L}\p{N}]/u.test(text)) {
+  if (!/[\p{L}\p{N}]/u.test(text)) {
     return undefined;
   }
   /** @type {{rows: Item[], next: string} | undefined} */

@@ -5,7 +5,6 @@ import { el, fill } from "../dom.js";
 import { parseQuantity, Slip } from "../forms/fields.js";
 import { loadItems } from "../items.js";
 import { ledgerNow } from "../live.js";
-import { supportsLots } from "../lots/records.js";
 import { counted, nameText } from "../words.js";
 import { matchesOf, matchScan, UnclearCode } from "./codes.js";
 import { firstTimeOf, lotEntries, lotKey, unitsOfLine, whenDraftsChange } from "./draft.js";
@@ -57,7 +56,7 @@ export class ScanList {
   constructor(draft, options) {
     this.draft = draft;
     this.options = options;
-    this.takesLots = options.lots !== undefined && supportsLots();
+    this.takesLots = options.lots !== undefined;
     this.suggestions = el("datalist", { id: `suggestions-${++lists}` });
     this.scanner = el("input", {
       name: "scan",

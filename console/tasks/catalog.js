@@ -14,7 +14,6 @@ import {
 } from "../forms/fields.js";
 import { barcodeDoubt } from "../forms/lookalikes.js";
 import { openTask } from "../forms/task_dialog.js";
-import { hasLedgerVersion } from "../live.js";
 import { hasStock, warehouseName, warehouseNumbers } from "../warehouse_names.js";
 import { nameText } from "../words.js";
 
@@ -146,13 +145,12 @@ export function editWarehouse(shown, next) {
       ),
       field("Address", "address", { value: shown.address }),
       field("Contact", "contact", { value: shown.contact }),
-      hasLedgerVersion(5) &&
-        field(
-          "Position",
-          "position",
-          { value: shown.position, placeholder: "52.52,13.405" },
-          hint("Latitude and longitude, for orders that ask for the nearest warehouse."),
-        ),
+      field(
+        "Position",
+        "position",
+        { value: shown.position, placeholder: "52.52,13.405" },
+        hint("Latitude and longitude, for orders that ask for the nearest warehouse."),
+      ),
       checkField("Accepts orders", "enabled", shown.enabled ?? true),
     ],
     plan: (data) => planWarehouse(shown, data),

@@ -11,7 +11,6 @@ import { loadLots, lotChanges, omittedLots, refuseNewRecalls, unitsIn, UNREAD_LO
 import { groupBy } from "../imports/groups.js";
 import { unsellableStop } from "../imports/unsellable.js";
 import { withoutAdvice } from "../imports/wording.js";
-import { hasItems } from "../items.js";
 import { mayStock } from "../scope.js";
 import { counted, number, timeText } from "../words.js";
 import { levelsNow } from "./levels.js";
@@ -199,11 +198,6 @@ async function planImport(form, data, onDone) {
   const reading = await form.rows();
   const { levels = [], items = [], net } = reading;
   const isFeed = levels.some(({ asOf }) => asOf);
-  if (!hasItems() && (items.length > 0 || isFeed)) {
-    throw new Slip(
-      "Names, barcodes and “Quantities as of” need ledger version 4. Leave them out, or run: holdfast cluster upgrade",
-    );
-  }
   const all = await pairsOf(reading, data);
   await loadLots(all);
   await loadLaterMovements(all);
@@ -213,7 +207,7 @@ async function planImport(form, data, onDone) {
   await refuseNewRecalls(reading, pairs);
 
   const importId = newImportId();
-  const ofLevels = levelEntries(pairs, { ...net, importId: hasItems() ? importId : undefined }, isFeed);
+  const ofLevels = levelEntries(pairs, { ...net, importId }, isFeed);
   const ofItems = await itemEntries(items);
   const entries = [...ofLevels.entries, ...ofItems.entries];
   const omissions = [
@@ -246,11 +240,9 @@ async function planImport(form, data, onDone) {
       ),
       ...omissions,
       unreadAvailable(reading),
-      !hasItems() && "This import cannot be undone, because that needs ledger version 4.",
       ofItems.entries.length > 0 && "Undo does not restore names and barcodes.",
     ],
-    onSend: () =>
-      rememberImport(importId, form.file.name, entries.length, !hasItems() || ofLevels.entries.length === 0),
+    onSend: () => rememberImport(importId, form.file.name, entries.length, ofLevels.entries.length === 0),
     done({ results = [] }) {
       onDone([
         ...leftoversOf(entries, results),

@@ -3,7 +3,6 @@ import { stockHref } from "../address.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import { itemLabel, loadItems } from "../items.js";
-import { hasLedgerVersion } from "../live.js";
 import { chunks } from "../paging.js";
 import { mayRead } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
@@ -46,7 +45,7 @@ export function shift(label, before, by) {
 }
 
 /** The quantity, which is negative in a shortfall. @param {Stock | undefined} stock */
-const signedQuantity = (stock) => (stock?.onHand ?? 0) - (hasLedgerVersion(5) ? (stock?.shortfall ?? 0) : 0);
+const signedQuantity = (stock) => (stock?.onHand ?? 0) - (stock?.shortfall ?? 0);
 
 /** Arrivals repay a shortfall first. @param {Stock | undefined} stock @param {number} by */
 export const onHandAfter = (stock, by) => Math.max(0, signedQuantity(stock) + by);

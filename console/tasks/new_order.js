@@ -8,7 +8,6 @@ import { termsFields, termsOf } from "../forms/order_terms.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
-import { hasLedgerVersion } from "../live.js";
 import { namedLots, previewLots } from "../lots/preview.js";
 import { warn } from "../notices.js";
 import { Draft } from "../scanning/draft.js";
@@ -66,7 +65,7 @@ async function requireUnusedId(orderId) {
 /** Names the quotas that keep units from this channel. @param {FailedLine[]} failed @param {string} [channel] */
 async function quotaTexts(failed, channel) {
   const lines = failed.filter(({ reason }) => reason === "INSUFFICIENT_STOCK").slice(0, MAX_LINES_NAMED);
-  const levels = hasLedgerVersion(5) ? await levelsNow(lines) : [];
+  const levels = await levelsNow(lines);
   const texts = [];
   for (const stock of levels.flatMap((level) => level ?? [])) {
     for (const quota of (await quotasNow(stock)).filter(({ active }) => active)) {
@@ -191,17 +190,13 @@ function openForm(pools) {
     lots: "named",
   });
   /** @type {[string, string][]} */
-  const kinds = Object.entries(KINDS)
-    .filter(([, { confirm }]) => !confirm || hasLedgerVersion(4))
-    .map(([kind, { label }]) => [kind, label]);
+  const kinds = Object.entries(KINDS).map(([kind, { label }]) => [kind, label]);
   const own = sellingWarehouses();
   const offered = own.length > 0 ? own : allWarehouses();
   const warehouse = warehouseField("Warehouse", "warehouse", offered[0], offered);
-  const terms = hasLedgerVersion(5) && termsFields(own.length > 0 ? [] : pools); // a pool needs all warehouses
-  if (terms) {
-    const pool = /** @type {HTMLSelectElement | null} */ (terms.querySelector("[name=pool]"));
-    pool?.addEventListener("input", () => (warehouse.hidden = pool.value !== ""));
-  }
+  const terms = termsFields(own.length > 0 ? [] : pools); // a pool needs all warehouses
+  const pool = /** @type {HTMLSelectElement | null} */ (terms.querySelector("[name=pool]"));
+  pool?.addEventListener("input", () => (warehouse.hidden = pool.value !== ""));
   openTask({
     list: editor,
     title: "New order",
@@ -229,7 +224,7 @@ export function newOrderTask() {
     open: () => openForm(pools),
     /** @param {AbortSignal} signal */
     async refresh(signal) {
-      pools = hasLedgerVersion(5) ? (await readPools(signal)).map(({ pool }) => pool) : [];
+      pools = (await readPools(signal)).map(({ pool }) => pool);
     },
   };
 }

@@ -3,12 +3,12 @@ import { href } from "../address.js";
 import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { checkField, fieldRow, positiveQuantityOf, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
-import { canForce, forcing, occurredField, Shortage } from "../forms/force.js";
+import { forcing, occurredField, Shortage } from "../forms/force.js";
 import { gridPart, QuantityGrid } from "../forms/lines.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses } from "../forms/warehouse_field.js";
 import { loadItems } from "../items.js";
-import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { ledgerNow } from "../live.js";
 import { proposePicks, refuseBlockedLot } from "../lots/picking.js";
 import { namedLots, previewLots } from "../lots/preview.js";
 import { isBlocked, lotText, readLotStock, statusOf } from "../lots/records.js";
@@ -58,7 +58,7 @@ const unshippedLines = (order) => (order.state === "ACTIVE" ? heldLines(order) :
 export function canRecordShipment(order) {
   const hasUnheldUnits =
     order.state === "ACTIVE" ? order.lines.some((line) => line.backordered > 0) : canConfirm(order);
-  return canForce() && hasUnheldUnits && mayRecord(order.lines, order.channel);
+  return hasUnheldUnits && mayRecord(order.lines, order.channel);
 }
 
 /** A late payment can revive a hold that has expired or was released. @param {Order} order */
@@ -235,7 +235,7 @@ async function planCancellation(shown, order, data) {
       "Sold units go back on sale immediately. If they have left the warehouse, take a return when they are back instead.",
       recounted.length > 0 &&
         !isMistake &&
-        `Set or counted since the sale: ${named}. If the units never left, that figure includes them, and this adds them again.${hasLedgerVersion(5) ? " In that case, go back and select “The sale was a mistake”." : ""}`,
+        `Set or counted since the sale: ${named}. If the units never left, that figure includes them, and this adds them again. In that case, go back and select “The sale was a mistake”.`,
     ],
     done: notice(orderId, "was cancelled"),
   };
@@ -244,7 +244,7 @@ async function planCancellation(shown, order, data) {
 /** @param {Order} shown */
 export function cancelOrder(shown) {
   const mayBackdate = maySellLines(shown.lines, "") || mayRecord(shown.lines, shown.channel);
-  const canBackdate = hasLedgerVersion(5) && returnableLines(shown).length > 0 && mayBackdate;
+  const canBackdate = returnableLines(shown).length > 0 && mayBackdate;
   const fields = [canBackdate && checkField("The sale was a mistake: the units never left", "mistake")];
   const reasons = ["CUSTOMER_CANCELLED", "NOT_PAID", "FRAUD", "MISTAKE"];
   openOrderTask(shown, "Cancel", { fields, reasons }, (order, data) => planCancellation(shown, order, data));

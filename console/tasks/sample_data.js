@@ -2,7 +2,7 @@
 import { el } from "../dom.js";
 import { openTask } from "../forms/task_dialog.js";
 import { usualWarehouses } from "../forms/warehouse_field.js";
-import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { ledgerNow } from "../live.js";
 import { counted, number } from "../words.js";
 
 const DAY_MS = 86400000;
@@ -19,8 +19,8 @@ const products = [
   { sku: "SAMPLE-TRAY", name: "Bamboo tray", barcode: "2000000000060", onHand: 25, sold: 3, low: 5 },
 ];
 
-/** Earlier ledger versions get undated sales. @param {number} days */
-const daysAgo = (days) => (hasLedgerVersion(5) ? new Date(ledgerNow() - days * DAY_MS).toISOString() : undefined);
+/** @param {number} days */
+const daysAgo = (days) => new Date(ledgerNow() - days * DAY_MS).toISOString();
 
 /** One order for each day. Every seventh day is busier. @param {number} warehouse @returns {import('../calls.js').Step[]} */
 function salesSteps(warehouse) {

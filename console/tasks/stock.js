@@ -20,11 +20,9 @@ import { barcodeDoubt, skuDoubt } from "../forms/lookalikes.js";
 import { limitCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
-import { hasItems } from "../items.js";
-import { hasLedgerVersion } from "../live.js";
 import { singleLotFields, singleLotOf } from "../lots/fields.js";
 import { ASSUMED_CAUTION, namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
-import { isBlocked, readLotStock, supportsLots } from "../lots/records.js";
+import { isBlocked, readLotStock } from "../lots/records.js";
 import { mayEditSomeItems } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText, number } from "../words.js";
@@ -44,7 +42,7 @@ export const sellableWith = (stock, onHand) =>
 export async function availableWith({ warehouse }, stock, sellable) {
   /** @type {import('../messages.d.ts').GetWarehouseResponse} */
   const response = await readNow("GetWarehouse", { warehouse });
-  const quotas = stock && hasLedgerVersion(5) ? await quotasNow(stock) : [];
+  const quotas = stock ? await quotasNow(stock) : [];
   const unused = quotas.reduce(
     (sum, { active, quantity, used }) => sum + (active ? Math.max(0, quantity - used) : 0),
     0,
@@ -194,7 +192,7 @@ export function addSku() {
     title: "Add SKU",
     fields: [
       field("SKU", "sku", { required: true, autofocus: true, autocapitalize: "off" }),
-      hasItems() && mayEditSomeItems() && fieldRow(field("Name", "name", { placeholder: "Optional" }), barcodeField()),
+      mayEditSomeItems() && fieldRow(field("Name", "name", { placeholder: "Optional" }), barcodeField()),
       fieldRow(warehouseField("Warehouse", "warehouse"), quantityField("On hand", "onHand")),
     ],
     reasons: ["NEW"],
@@ -288,7 +286,7 @@ export function adjustStock(stock) {
   const key = { sku: stock.sku, warehouse: stock.warehouse };
   const leave = (/** @type {Event} */ event) => /** @type {Element} */ (event.target).closest("dialog")?.close();
   const link = el("a", { href: href(["transfers"], key), onclick: leave }, "Show its deliveries");
-  const lot = supportsLots() ? singleLotFields(stock, true) : undefined;
+  const lot = singleLotFields(stock, true);
   openTask({
     ...titleOf(key, "Adjust"),
     fields: [
@@ -298,9 +296,9 @@ export function adjustStock(stock) {
         ["take", "Remove"],
       ]),
       quantityField("Quantity", "units", { autofocus: true }),
-      lot?.node,
+      lot.node,
     ],
-    takeScan: lot?.takeScan,
+    takeScan: lot.takeScan,
     reasons: ["RECEIVE", "RETURN", "FOUND", "DAMAGE", "LOST", "ADJUST"],
     canForce: true,
     plan: (data) => planAdjust(key, data),

@@ -9,7 +9,6 @@ import { skuDoubt } from "../forms/lookalikes.js";
 import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
-import { hasLedgerVersion } from "../live.js";
 import { proposePicks } from "../lots/picking.js";
 import { namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
 import { readAll } from "../paging.js";
@@ -41,9 +40,7 @@ const duplicateId = (transferId) => ({
 /** The ledger lets a closed transfer's id be used again, so it does not notice a double entry. @param {string} transferId */
 async function reusedIdCaution(transferId) {
   /** @type {import('../messages.d.ts').GetTransferResponse | undefined} */
-  const closed = hasLedgerVersion(4)
-    ? await unlessDenied(readNow("GetTransfer", { transferId, closed: true }))
-    : undefined;
+  const closed = await unlessDenied(readNow("GetTransfer", { transferId, closed: true }));
   const received = closed?.transfer?.total?.received ?? 0;
   return (
     received > 0 &&
@@ -220,7 +217,7 @@ export function moveStock(key) {
       way,
       fieldRow(warehouseField("From", "from", from), warehouseField("To", "to", to, allWarehouses())),
       shipment,
-      hasLedgerVersion(5) && selectField("Condition of the units", "condition", conditions.slice(0, 3)),
+      selectField("Condition of the units", "condition", conditions.slice(0, 3)),
       editor.node,
     ],
     reasons: ["REPLENISH", "REBALANCE"],

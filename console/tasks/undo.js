@@ -2,11 +2,11 @@
 import { newId, readNow } from "../calls.js";
 import { field, Slip, textOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
-import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { ledgerNow } from "../live.js";
 import { readAll } from "../paging.js";
 import { ownName } from "../session.js";
 import { noteOf, warningText } from "../warnings.js";
-import { counted, nameText, number } from "../words.js";
+import { counted, number } from "../words.js";
 import { levelsNow, shift, subject } from "./levels.js";
 import { policyParts } from "./policies.js";
 
@@ -46,7 +46,7 @@ export function rememberImport(importId, title, changes, isFinal) {
   }
 }
 
-/** Call it if the ledger has refused the whole import. @param {string | undefined} importId */
+/** Call it if the ledger has refused the whole import. @param {string} importId */
 export const forgetImport = (importId) => store(rememberedImports().filter((each) => each.importId !== importId));
 
 /** The import's history rows. They follow each other closely, so the search ends at the first page without any. @param {Import} made */
@@ -67,19 +67,10 @@ async function rowsOf({ importId, at }) {
   return found;
 }
 
-/** What undoing a history row is expected to do. @param {HistoryRow} row @param {Stock} stock @returns {Change[]} */
+/** What undoing a history row is expected to do to a policy. @param {HistoryRow} row @param {Stock} stock @returns {Change[]} */
 function reversal(row, stock) {
-  if (row.op === "SET") {
-    const isSuperseded = Date.parse(stock.observedAt ?? "") > Date.parse(row.time ?? "");
-    const label = subject(row, "On hand");
-    return [
-      isSuperseded
-        ? [label, number(stock.onHand), "stays: set or counted since"]
-        : shift(label, stock.onHand, Math.max(-row.onHandChange, -stock.onHand)),
-    ];
-  }
   return policyParts
-    .filter(({ part }) => row.op === "POLICY" && row[`${part}Before`] !== row[part] && stock[part] === row[part])
+    .filter(({ part }) => row[`${part}Before`] !== row[part] && stock[part] === row[part])
     .map(({ part, label }) => [subject(row, label), number(stock[part]), number(row[`${part}Before`])]);
 }
 
@@ -100,10 +91,10 @@ async function dryRun(importId) {
   return pages;
 }
 
-/** The changes that the history suggests, if this browser made the import. @param {string} importId @param {string[]} ops */
-async function reversals(importId, ops) {
+/** The policy changes that the history suggests, if this browser made the import. @param {string} importId */
+async function policyReversals(importId) {
   const made = rememberedImports().find((each) => each.importId === importId);
-  const rows = (made && !made.undone ? await rowsOf(made) : []).filter(({ op }) => ops.includes(op));
+  const rows = (made && !made.undone ? await rowsOf(made) : []).filter(({ op }) => op === "POLICY");
   const levels = await levelsNow(rows);
   return rows.flatMap((row, i) => (levels[i] ? reversal(row, levels[i]) : []));
 }
@@ -135,11 +126,6 @@ const remainingText = (created) =>
 
 /** The stock levels that need attention come first. @param {string} importId @returns {Promise<Pick<Plan, 'changes' | 'cautions'> & {created?: number}>} */
 export async function previewUndo(importId) {
-  if (!hasLedgerVersion(5)) {
-    const changes = await reversals(importId, ["SET", "POLICY"]);
-    const unlisted = changes.length === 0 && `The changes of import ${nameText(importId)} cannot be listed here.`;
-    return { changes, cautions: [unlisted, KEEPS_MOVEMENTS] };
-  }
   const pages = await dryRun(importId);
   const corrected = pages.flatMap(({ correctedLines }) => correctedLines);
   const attention = pages.flatMap(({ failedLines }) => failedLines);
@@ -151,7 +137,7 @@ export async function previewUndo(importId) {
     changes: [
       ...attention.map((line) => /** @type {Change} */ ([subject(line, "Needs attention"), "", warningText(line)])),
       ...corrected.map((line, i) => shift(subject(line, "On hand"), levels[i]?.onHand ?? 0, line.quantity)),
-      ...(await reversals(importId, ["POLICY"])), // a dry run lists no policies
+      ...(await policyReversals(importId)), // a dry run lists no policies
     ],
     cautions: [
       attention.length > 0 && `${counted(attention.length, "stock level")} will need attention after the undo.`,

@@ -490,10 +490,10 @@ class Rules(LotCase):
         user.press("End quarantine")
         self.previews("early-release", "still unverified")
 
-    def test_a_node_without_the_list_of_unverified_stock_can_block_a_lot(self):
+    def test_a_lot_can_be_blocked_if_the_list_of_unverified_stock_fails(self):
         user = self.open_dairy(L1=10)
-        refusal = {"code": "unimplemented", "message": "unknown method"}
-        user.page.tab.route("**/*.Ledger/ListUnverifiedStock", lambda route: route.fulfill(status=501, json=refusal))
+        refusal = {"code": "resource_exhausted", "message": "too many calls"}
+        user.page.tab.route("**/*.Ledger/ListUnverifiedStock", lambda route: route.fulfill(status=429, json=refusal))
         doubt = "Cannot tell which stock levels are unverified"
         user.visit(STOCK_PAGE, doubt)
         user.visit("#/overview", "Cannot tell which shelves need a date check")
