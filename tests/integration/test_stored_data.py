@@ -1,18 +1,27 @@
-"""The data that each release left on disk (tests/fixtures/released) opens whole, and gives that release's answers."""
+"""The data that each release left on disk (tests/fixtures/released) opens whole, and gives that release's answers.
 
+It is exported at its own ledger version. Raised to version 7, it takes an import and serves a gateway.
+"""
+
+import collections
 import json
 import os
 import re
 import subprocess
+import sys
 import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
 import released
+from archive_faults import CLOCK_OFFSET
 from archives import Archiver, read_archive, timelines
 from harness import HOLDFAST, HOLDFASTD, HOLDFASTD_NEXT, SOURCES, seconds
 from stored import PORT, StoredCase
 
 from cluster import Stubs, set_stock
+
+sys.path.insert(0, str(SOURCES / "tests" / "gateway"))
+from gateways import Gateway
 
 FIXTURES = SOURCES / "tests" / "fixtures" / "released"
 
@@ -63,10 +72,50 @@ class StoredData(StoredCase):
             difference = released.difference(stored, json.loads(now), varies)
             self.assertIsNone(difference, f"\nwas: {was}\nnow: {now}")
         self.assert_audits_find_nothing(endpoints)
-        verified = harness.holdfast("cluster", "verify", endpoints=endpoints)
-        self.assertEqual(verified.returncode, 0, verified.stdout + verified.stderr)
+        self.rows(endpoints, "cluster verify")
+        self.assert_exports(endpoints)
 
-    def check_playground(self, release):
+    def rows(self, endpoints, command, content="", environment=None):
+        run = harness.holdfast(
+            *command.split(), "-o", "json", endpoints=endpoints, input=content, environment=environment
+        )
+        self.assertEqual(run.returncode, 0, run)
+        return [json.loads(line) for line in run.stdout.splitlines()]
+
+    def assert_exports(self, endpoints):
+        exported = collections.Counter()
+        for row in self.rows(endpoints, "export stock"):
+            exported[row["sku"], row["warehouse"]] += row["on_hand"] or 0
+        listed = {(row["sku"], row["warehouse"]): row["on_hand"] for row in self.rows(endpoints, "stock list")}
+        self.assertEqual({key: exported[key] for key in listed}, listed)
+        for kind in ("stock", "history", "orders"):
+            self.assertTrue(self.rows(endpoints, f"export {kind}"), kind)
+
+    def assert_sells_after_the_raise(self, release, endpoints):
+        harness.wait_until(
+            lambda: harness.holdfast("cluster", "upgrade", "--to", 7, endpoints=endpoints).returncode == 0,
+            "the members do not report their versions",
+            30,
+        )
+        # The ledger refuses a request from a clock that is far ahead of its own.
+        clock = self.clock_of(FIXTURES / release)
+        clock |= {"LD_PRELOAD": str(CLOCK_OFFSET), "ASAN_OPTIONS": "verify_asan_link_order=0"}
+        self.rows(endpoints, "import -", "sku,on_hand\nIMPORTED,3\n", clock)
+        gateway = Gateway(endpoints)
+        gateway.command = ["env", *map("=".join, clock.items()), *gateway.command]
+        gateway.start()
+        self.addCleanup(gateway.stop)
+        gateway.wait_ready()
+        sale = json.dumps({"product_id": "IMPORTED", "order_id": "through-a-gateway", "quantity": 2}).encode()
+        for step in ("reserve", "deduct"):
+            url = f"http://{gateway.address}/inventory/{step}"
+            request = urllib.request.Request(url, sale, {"Content-Type": "application/json"})
+            urllib.request.urlopen(request, timeout=seconds(30)).close()
+        stock = self.rows(endpoints, "stock get IMPORTED")[0]["stock"]
+        self.assertEqual((stock["on_hand"], stock["reserved"]), (1, 0))
+        self.rows(endpoints, "cluster verify")
+
+    def open_playground(self, release):
         fixture = FIXTURES / release
         directory = self.unpack(fixture / "playground.tar.xz")
         self.reserve_port()
@@ -82,6 +131,9 @@ class StoredData(StoredCase):
         self.assertRegex(line, r"^ready: ")
         self.assert_same_answers(fixture, line.split()[1])
         return line.split()[1]
+
+    def check_playground(self, release):
+        self.assert_sells_after_the_raise(release, self.open_playground(release))
 
     def test_every_release_has_a_fixture(self):
         """Each has a playground. Backups came with the second release, and archives with the third."""
@@ -133,8 +185,10 @@ class StoredData(StoredCase):
     def check_continued_timeline(self, release):
         archive = self.unpack(FIXTURES / release / "archive.tar.xz") / "archive"
         (stored,) = timelines(archive)
-        (continued,) = self.continue_archive(archive, self.check_playground(release))
+        endpoints = self.open_playground(release)
+        (continued,) = self.continue_archive(archive, endpoints)
         self.assertEqual([each["first_index"] for each in continued["ranges"]], [stored["ranges"][0]["first_index"]])
+        self.assert_sells_after_the_raise(release, endpoints)
 
 
 def add_tests(name, check, releases):
