@@ -20,6 +20,8 @@
 #include "join/rejection.h"
 #include "node_internal.h"
 #include "query/report_reuse.h"
+#include "recovery/fence_default.h"
+#include "recovery/provisional.h"
 #include "requests/call_limits.h"
 
 static void send_bulk_now(void *context, uint64_t peer_id, const struct peer_message *message)
@@ -100,6 +102,12 @@ static void connect_parts(struct node *node)
 
 static bool open_network(struct node *node, struct error *error)
 {
+    bool is_provisional;
+    if (!provisional_detect(&node->core, &is_provisional, error) ||
+        (is_provisional && !fence_default_for_start(node->options, node->core.directory,
+                                                    node->core.address, error))) {
+        return false;
+    }
     /* The first check misses the listed address if the log needed a repair. */
     if (protection_check(node->options, node->core.address, error) != EXPOSURE_ALLOWED ||
         !peers_start(&node->peers, node->loop, error)) {

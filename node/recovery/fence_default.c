@@ -14,6 +14,7 @@
 #include "base/first_bytes.h"
 #include "base/listening.h"
 #include "config/option_table.h"
+#include "fence.h"
 #include "restore_progress.h"
 
 /* Long enough for one lost SYN. */
@@ -34,6 +35,11 @@ static bool is_decided(const struct node_options *options)
 {
     return options->raw_options.value[OPTION_FENCE_PREDECESSOR] != NULL || options->is_rehearsal ||
            options->is_read_only;
+}
+
+static bool will_fence(const struct node_options *options)
+{
+    return !is_decided(options) || options->fence_predecessor;
 }
 
 /* ---- the old members ---- */
@@ -138,11 +144,11 @@ static uint64_t now_ms(void)
     return uv_hrtime() / 1000000;
 }
 
-static bool check_no_node_dials(const struct listening *listening, const char *address,
-                                const char *outcome, struct error *error)
+/* Waits for a node to dial `address`. Sets `host` to that node's host, or to "" if none does. */
+static bool await_node(const struct listening *listening, const char *address,
+                       char host[NI_MAXHOST], struct error *error)
 {
     struct pollfd sockets[LIMIT_LISTEN_ADDRESSES];
-    char host[NI_MAXHOST];
     for (size_t i = 0; i < listening->count; i++) {
         sockets[i] = (struct pollfd){.fd = listening->sockets[i], .events = POLLIN};
     }
@@ -157,13 +163,11 @@ static bool check_no_node_dials(const struct listening *listening, const char *a
         }
         for (size_t i = 0; ready > 0 && i < listening->count; i++) {
             if (sockets[i].revents != 0 && accept_node(sockets[i].fd, host)) {
-                return error_set(error,
-                                 "%s: a node at %s is still running, and has %s in its member "
-                                 "list. " REPLACE_ADVICE,
-                                 outcome, address_plain(host), address);
+                return true;
             }
         }
     }
+    host[0] = '\0';
     return true;
 }
 
@@ -190,6 +194,7 @@ static bool check_unlisted(const char *address, const char *outcome, struct erro
 {
     struct listening listening;
     struct error cause;
+    char host[NI_MAXHOST];
     if (!listen_as_for_peers(&listening, address, &cause)) {
         return error_set(
             error,
@@ -197,9 +202,14 @@ static bool check_unlisted(const char *address, const char *outcome, struct erro
             "reach this address, or " EXPLICIT_CHOICE,
             outcome, cause.text);
     }
-    bool is_unlisted = check_no_node_dials(&listening, address, outcome, error);
+    bool has_waited = await_node(&listening, address, host, error);
     listening_close(&listening);
-    return is_unlisted;
+    if (!has_waited || host[0] == '\0') {
+        return has_waited;
+    }
+    return error_set(
+        error, "%s: a node at %s is still running, and has %s in its member list. " REPLACE_ADVICE,
+        outcome, address_plain(host), address);
 }
 
 /* ---- the decision ---- */
@@ -214,7 +224,7 @@ bool fence_default_for_directory(const struct node_options *options,
                                  const struct member_list *members, const char *address,
                                  bool *fences, struct error *error)
 {
-    *fences = !is_decided(options) || options->fence_predecessor;
+    *fences = will_fence(options);
     if (fence_default_is_missing(options, members)) {
         return error_set(error,
                          "no cluster was created: node %" PRIu64 " is not listed as a voter in its "
@@ -233,7 +243,49 @@ bool fence_default_for_directory(const struct node_options *options,
 bool fence_default_for_restore(const struct node_options *options, bool *fences,
                                struct error *error)
 {
-    *fences = !is_decided(options) || options->fence_predecessor;
+    *fences = will_fence(options);
     return is_decided(options) ||
            check_unlisted(options->advertise_peer, "nothing was restored", error);
+}
+
+bool fence_default_store(const struct node_options *options, const struct data_directory *directory,
+                         struct error *error)
+{
+    return (!will_fence(options) || fence_declare_replacement(directory, error)) &&
+           (!options->fence_predecessor ||
+            data_directory_store_note(directory, FENCE_CONFIRMED_NOTE, bytes_of_string(""), error));
+}
+
+bool fence_default_for_start(const struct node_options *options,
+                             const struct data_directory *directory, const char *listed_address,
+                             struct error *error)
+{
+    struct buffer empty = {0};
+    struct listening listening;
+    char host[NI_MAXHOST];
+    bool is_confirmed;
+    if (options->advertise_peer == NULL || strcmp(options->advertise_peer, listed_address) == 0) {
+        return true;
+    }
+    bool is_loaded =
+        data_directory_load_note(directory, FENCE_CONFIRMED_NOTE, &empty, &is_confirmed, error);
+    buffer_free(&empty);
+    if (!is_loaded || is_confirmed) {
+        return is_loaded;
+    }
+    if (!listening_open(&listening, options->peer_address, error)) {
+        return error_wrap(error, "peer address");
+    }
+    bool has_waited = await_node(&listening, options->peer_address, host, error);
+    listening_close(&listening);
+    if (!has_waited || host[0] == '\0') {
+        return has_waited;
+    }
+    return error_set(error,
+                     "this copy was recovered for another peer address than %s, which a running "
+                     "node at %s has in its member list. To look at old data, restore with "
+                     "--read-only on, and start that copy with other client and peer addresses "
+                     "than production's. To replace the running cluster, stop its nodes, or "
+                     "repeat the recovery with --fence-predecessor on",
+                     options->advertise_peer, address_plain(host));
 }

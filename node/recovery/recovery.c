@@ -33,7 +33,6 @@
 #include "core/core.h"
 #include "core/membership/startup_load.h"
 #include "daemon/log.h"
-#include "fence.h"
 #include "fence_default.h"
 #include "new_cluster.h"
 #include "standby_contact.h"
@@ -241,7 +240,7 @@ static bool open_new(struct recovery *recovery, struct error *error)
     recovery->directory = data_directory_open(&options, error);
     if (recovery->directory == NULL ||
         !data_directory_store_predecessor(recovery->directory, recovery->old.cluster_id, error) ||
-        (recovery->fences && !fence_declare_replacement(recovery->directory, error))) {
+        !fence_default_store(recovery->options, recovery->directory, error)) {
         return false;
     }
     const char *path = data_directory_state_path(recovery->directory);

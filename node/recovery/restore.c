@@ -29,7 +29,6 @@
 #include "core/membership/upgrade.h"
 #include "daemon/log.h"
 #include "discarded_revocations.h"
-#include "fence.h"
 #include "fence_default.h"
 #include "new_cluster.h"
 #include "restore_directory.h"
@@ -300,7 +299,7 @@ static bool install(struct restore *restore, struct error *error)
            (restore->timeline.purpose != TIMELINE_SERVICE ||
             data_directory_store_predecessor(restore->directory, restore->timeline.predecessor_id,
                                              error)) &&
-           (!restore->fences || fence_declare_replacement(restore->directory, error)) &&
+           fence_default_store(restore->options, restore->directory, error) &&
            data_directory_store_hard_state(restore->directory, FIRST_TERM, 0, error) &&
            data_directory_install(restore->directory, &snapshot, &empty_lineage, error);
 }

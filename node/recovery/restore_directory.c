@@ -16,6 +16,7 @@
 
 #include "base/limits.h"
 #include "fence.h"
+#include "fence_default.h"
 #include "storage/data_directory.h"
 
 static const struct file_system *const files = &file_system_posix;
@@ -60,7 +61,9 @@ static bool remove_contents(const char *directory, struct error *error)
                                         "state.2",
                                         "lock",
                                         FENCE_REPLACEMENT_NOTE,
-                                        (FENCE_REPLACEMENT_NOTE ".new")};
+                                        (FENCE_REPLACEMENT_NOTE ".new"),
+                                        FENCE_CONFIRMED_NOTE,
+                                        (FENCE_CONFIRMED_NOTE ".new")};
     char path[PATH_MAX];
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         /* If an existing entry cannot be unlinked, treat it as a directory. */

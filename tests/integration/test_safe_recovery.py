@@ -308,6 +308,82 @@ class HealthyMajority(DefaultCase):
         self.assertTrue((node.data / "replacement").exists())
 
 
+class CopyAtAnotherAddress(DefaultCase):
+    """A copy is recovered with a spare peer port, and started with the configuration of a stopped member."""
+
+    def setUp(self):
+        self.old = self.open_cluster(3)
+        self.holdfast(self.old, "stock", "set", "MUG", 5)
+        self.backup = self.back_up(self.old)
+        self.old_id = status(self.old.leader()).cluster_id
+        self.stopped = self.stop_a_follower(self.old)
+        self.running = [node for node in self.old.nodes if node.running]
+        self.new = self.new_cluster(1)
+        (self.copy,) = self.new.nodes
+
+    def restore_copy(self, *options):
+        self.expect(run(*restore_command(self.backup, self.copy, self.copy.peer_address), *options))
+
+    def configure_as_member(self):
+        self.copy.close_stubs()
+        self.copy.client_address = self.stopped.client_address
+        self.copy.told = ["--peer-address", self.stopped.peer_address, "--join", self.old.endpoints]
+
+    def assert_start_is_refused(self):
+        self.configure_as_member()
+        self.copy.start()
+        self.assertEqual(self.copy.wait_exit(), 1)
+        self.assertRegex(self.copy.log_events("start")[-1]["message"], "--read-only on.*other client and peer addresses")
+        for node in self.running:
+            self.assertFalse(status(node).fenced or node.log_events("split-brain"))
+
+    def test_it_starts_only_after_the_cluster_has_stopped(self):
+        self.restore_copy()
+        shop = Shop(self.old)
+        self.addCleanup(shop.stop)
+        self.assert_start_is_refused()
+        shop.wait_more(10)
+        shop.stop()
+
+        for node in self.running:
+            node.kill()
+        self.new.start()
+        for node in self.running:
+            node.start()
+        self.wait_fenced(self.running)
+
+    def test_a_forced_cluster_is_refused(self):
+        new = ("--force-new-cluster", self.copy.data, "--peer-address", self.copy.peer_address, *NO_FENCE)
+        self.expect(run(self.copy.program, "--data", self.stopped.data, *new, "--confirm-data-loss", self.old_id))
+        self.assert_start_is_refused()
+
+    def test_a_copy_that_has_only_been_read_is_refused(self):
+        self.restore_copy()
+        self.holdfast(self.start_alone(self.new), "stock", "get", "MUG")
+        self.new.stop()
+        self.assert_start_is_refused()
+
+    def test_a_rehearsal_is_refused_even_after_a_sale(self):
+        self.restore_copy("--rehearsal", "on")
+        self.holdfast(self.start_alone(self.new), "order", "sell", "order-1", "MUG=1")
+        self.new.stop()
+        self.assert_start_is_refused()
+
+    def test_a_confirmed_replacement_fences(self):
+        self.restore_copy(*REPLACE)
+        self.configure_as_member()
+        self.new.start()
+        self.wait_fenced(self.running)
+
+    def test_a_cluster_in_service_can_move(self):
+        self.restore_copy()
+        self.holdfast(self.start_alone(self.new), "order", "sell", "order-1", "MUG=1")
+        self.new.stop()
+        self.configure_as_member()
+        self.new.start()
+        self.wait_fenced(self.running)
+
+
 class HealthyMajorityWithTls(IdentityCase, DefaultCase):
     def test_a_mistaken_restore_is_refused(self):
         old = self.start(3)

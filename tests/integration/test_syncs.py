@@ -170,7 +170,7 @@ class NewClusters(SyncCase):
             options = ("--force-new-cluster", data, "--confirm-data-loss", cluster_id, "--fence-predecessor", "on")
             return error_of(run(harness.HOLDFASTD, "--data", node.data, *options, environment=environment))
 
-        steps = (*OPENING, "note of the replacement", "state")
+        steps = (*OPENING, "note of the replacement", "note of its confirmation", "state")
         self.assertEqual(len(self.synced("/data$", attempt)), len(steps), steps)
 
     def test_an_initialized_one(self):

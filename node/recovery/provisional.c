@@ -1,0 +1,28 @@
+/* provisional.c - see provisional.h. */
+#include "provisional.h"
+
+#include "core/membership/startup_load.h"
+#include "core/repair/command_count.h"
+#include "raft/member_list.h"
+
+bool provisional_detect(const struct core *core, bool *is_provisional, struct error *error)
+{
+    const struct ledger_timeline *timeline = &core->applier.timeline;
+    struct member_list members;
+    member_list_decode(startup_load_members(core->found), &members);
+    *is_provisional = timeline->id == core->cluster_id && members.count == 1 &&
+                      members.items[0].id == core->config.id;
+    if (!*is_provisional || timeline->purpose != TIMELINE_SERVICE) {
+        return true;
+    }
+    struct command_count count =
+        command_count_of(timeline->start_index + 1, log_store_last_index(core->log));
+    while (count.commands == 0 && !count.has_failed && !command_count_is_complete(&count)) {
+        if (!command_count_step(&count, core->log, error)) {
+            return false;
+        }
+    }
+    /* Entries that were trimmed or cannot be read may have had commands. */
+    *is_provisional = count.commands == 0 && !count.has_failed;
+    return true;
+}
