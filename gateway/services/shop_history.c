@@ -10,8 +10,7 @@
 
 #include "base/limits.h"
 
-#define IDS_PER_LOG_ENTRY 100000 /* greater than the number of changes in any log entry */
-#define MAX_LOG_INDEX     ((uint64_t)(INT64_MAX - IDS_PER_LOG_ENTRY) / IDS_PER_LOG_ENTRY)
+#define MAX_LOG_INDEX ((uint64_t)INT64_MAX / HISTORY_IDS_PER_LOG_ENTRY - 1)
 
 /*
  * Returns false for history rows that change neither on_hand nor reserved: alerts, order
@@ -48,7 +47,7 @@ const char *shop_change_remark(const hf_history_row *row)
 int64_t shop_change_id(const hf_history_row *row)
 {
     assert(row->log_index <= MAX_LOG_INDEX);
-    return (int64_t)row->log_index * IDS_PER_LOG_ENTRY + row->sub;
+    return (int64_t)row->log_index * HISTORY_IDS_PER_LOG_ENTRY + row->sub;
 }
 
 static bool count_changes(struct job *job, const hf_history_filter *filter, int64_t *total)
@@ -120,7 +119,7 @@ static bool scan_to_page(struct job *job, const hf_history_filter *filter, size_
     return verdict == HF_OK;
 }
 
-/* Only a recovery with a very high --above-index leads to such a log index. */
+/* Recoveries lead to such a log index only from a source near or above LIMIT_ABOVE_INDEX. */
 static bool check_ids_fit(struct job *job, const struct shop_history *history)
 {
     for (size_t i = 0; i < history->count; i++) {

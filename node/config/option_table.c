@@ -232,7 +232,7 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_ABOVE_INDEX] = {.name = "above-index",
                             .value = "INDEX",
                             .kind = OPTION_NUMBER,
-                            .high = LIMIT_QUANTITY,
+                            .high = LIMIT_ABOVE_INDEX,
                             .default_text = "the highest index in the source",
                             .help =
                                 "for --restore and --force-new-cluster: the highest log index "

@@ -12,7 +12,7 @@
 #include "raft/replica.h"
 
 /* More entries than a log can average, so that no log overtakes the clock. It cannot be much
- * higher, because the gateway's history ids are the index times 100,000 in an int64. */
+ * higher, because of LIMIT_ABOVE_INDEX. */
 #define INDEXES_PER_MS 10
 
 bool new_cluster_random(uint64_t *number, struct error *error)
@@ -71,13 +71,14 @@ bool new_cluster_start_timeline(const struct state_store *state, uint64_t highes
     }
     /* Leave space for the gap of RESTORED_LOG_GAP indexes, and for at least as many new entries.
      * The highest allowed index is LIMIT_QUANTITY (2^53 - 1). A higher one would not be exact as a
-     * JSON number, and would not fit in the setting `history_exported`, which holds a log index. */
+     * JSON number, and would not fit in the setting `history_exported`, which holds a log index.
+     * LIMIT_ABOVE_INDEX does not apply, because a source that exceeds it must stay recoverable. */
     if (highest_index > (uint64_t)LIMIT_QUANTITY - 2 * RESTORED_LOG_GAP) {
         return error_set(error, "log index %" PRIu64 " is too high to start a timeline above it",
                          highest_index);
     }
     uint64_t by_clock = start_index_by_clock(timeline);
-    if (by_clock > (uint64_t)LIMIT_QUANTITY - RESTORED_LOG_GAP) {
+    if (by_clock > LIMIT_ABOVE_INDEX) {
         return error_set(error, "this machine's clock is too far in the future: set it correctly");
     }
     uint64_t by_source = highest_index + RESTORED_LOG_GAP;

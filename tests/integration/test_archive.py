@@ -293,7 +293,7 @@ class Timelines(ArchiveCase):
         self.write(first)
         write_empty_entries(first.leader(), 1000)
         self.archive_briefly(first)
-        abandoned = self.archive_briefly(self.restored(self.destination, "--above-index", 2**52))
+        abandoned = self.archive_briefly(self.restored(self.destination, "--above-index", 8 * 10**13))
         latest = self.restored(plain)
         latest_id = latest.leader().status(5).cluster_id
         self.assertLess(self.archive_briefly(latest).durable_index(), abandoned.durable_index())

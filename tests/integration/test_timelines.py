@@ -17,7 +17,7 @@ from recovery import GAP, RecoveryCase, facts_of, run
 
 from cluster import Cluster
 
-HIGH_INDEX = 5000 * GAP  # above what the clock gives
+HIGH_INDEX = 90 * GAP  # the highest --above-index, and above what the clock gives
 
 
 class TimelineCase(RecoveryCase):
@@ -51,9 +51,17 @@ class Indexes(TimelineCase):
 
         again = self.restore(backup, self.new_cluster(1).nodes[0], "--above-index", HIGH_INDEX)
         self.assertEqual(int(facts_of(again.stdout)["start_index"]), HIGH_INDEX + GAP)
+        self.assertLess((HIGH_INDEX + 2 * GAP) * 100_000, 2**63)
         node = self.new_cluster(1).nodes[0]
-        self.assertIn("too high", self.restore(backup, node, "--above-index", 2**53 - 1, status=1).stderr)
+        self.assertIn("out of range", self.restore(backup, node, "--above-index", HIGH_INDEX + 1, status=2).stderr)
         self.assertFalse(node.data.exists())
+
+    def test_a_source_above_the_highest_start_index_is_restored(self) -> None:
+        backup, later = self.place / "first", self.place / "later"
+        self.holdfast(self.old, "backup", backup)
+        high, _ = self.restored(backup, "--above-index", HIGH_INDEX)
+        self.holdfast(high, "backup", later)
+        self.assertGreater(int(self.restored(later)[1]["start_index"]), HIGH_INDEX + 2 * GAP)
 
     def test_a_forced_cluster_reuses_no_index(self) -> None:
         """Consumers of the broker's feed skip every change whose index is not above the last that they saw."""

@@ -602,6 +602,14 @@
 /* The log of a restored cluster begins this many entries after the backup's index. At 100,000
  * entries per second, the old cluster's log cannot get that far within three months. */
 #define RESTORED_LOG_GAP UINT64_C(1000000000000)
+/* A gateway's id of a history row is an int64: the log index times this factor, plus the row's
+ * position in its entry. No entry has that many rows. */
+#define HISTORY_IDS_PER_LOG_ENTRY 100000
+/* The highest index above which a recovery may start its log. It leaves room for RESTORED_LOG_GAP,
+ * and for as many entries again, before those ids overflow. */
+#define LIMIT_ABOVE_INDEX UINT64_C(90000000000000)
+_Static_assert(LIMIT_ABOVE_INDEX + 2 * RESTORED_LOG_GAP < INT64_MAX / HISTORY_IDS_PER_LOG_ENTRY,
+               "history ids fit in an int64");
 /* A checkpoint is removed if it has not been requested for this long. */
 #define CHECKPOINT_KEPT_MS 60000
 /* A snapshot is taken when the log has grown by either amount since the last snapshot. The byte
