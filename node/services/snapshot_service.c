@@ -88,6 +88,12 @@ void snapshot_service_log(struct snapshot_seen *seen, const struct core *core)
         log_info("fetching", LOG_NUMBER("index", progress.index),
                  LOG_NUMBER("from", progress.peer_id));
     }
+    if (progress.audit_count != seen->audit_count) {
+        log_info("auditing", LOG_NUMBER("index", progress.index),
+                 LOG_NUMBER("from", progress.peer_id), LOG_NUMBER("bytes", progress.total_bytes),
+                 LOG_TEXT("message", "auditing the received copy before it replaces the state"));
+        seen->audit_count = progress.audit_count;
+    }
     if (fetching_installed_get(core->fetching, &installed) &&
         installed.count != seen->installed_count) {
         log_info("installed", LOG_NUMBER("index", installed.index),

@@ -22,6 +22,7 @@ struct snapshot_seen {
     uint64_t fetched_index; /* the log index of the snapshot being received, or 0 */
     /* The id of the node that is sending a snapshot, or 0. */
     uint64_t fetched_from;
+    uint64_t audit_count;
     uint64_t installed_count;
 };
 

@@ -230,6 +230,8 @@ class Snapshots(harness.TestCase):
         # All but the burst left at the rate that was asked for, and no faster.
         installed = wait_until(lambda: behind.log_events("installed"), "the node does not say what it has installed")[-1]
         self.assertEqual(installed["from"], leader.id)
+        audited = behind.log_events("auditing")[-1]
+        self.assertEqual((audited["index"], audited["bytes"]), (installed["index"], installed["bytes"]))
         self.assertGreater(installed["bytes"], 2 * BURST, "too little to show a rate")
         self.assertGreaterEqual(installed["took_ms"], (installed["bytes"] - BURST) * 1000 // (4 * MIB), installed)
         wait_tidy([behind])

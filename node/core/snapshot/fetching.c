@@ -73,6 +73,7 @@ bool fetching_progress_get(const struct fetching *fetching, struct fetching_prog
         .index = fetching->offer.snapshot.index,
         .bytes = fetching->bytes,
         .total_bytes = fetching->total_bytes,
+        .audit_count = fetching->audit_count,
         .is_installing =
             fetching->phase == FETCHING_STAGED || fetching->phase == FETCHING_INSTALLING,
     };
@@ -471,6 +472,7 @@ static void fetch_next(struct fetching *fetching)
     } else {
         /* A new member has no state to lose, so it does not wait for an audit. */
         fetching->needs_audit = fetching->offer.is_repair || core_applied_index(fetching->core) > 0;
+        fetching->audit_count += fetching->needs_audit;
         fetching_run_step(fetching, FETCHING_CHECKING, check, check_done);
     }
 }

@@ -68,6 +68,7 @@ struct fetching_progress {
     uint64_t index;       /* applied index of the state being fetched */
     uint64_t bytes;       /* bytes of its files that are already on disk */
     uint64_t total_bytes; /* 0 if not known yet */
+    uint64_t audit_count; /* copies whose audit this process has begun; always set */
     bool is_installing;   /* all files have been received and verified */
 };
 bool fetching_progress_get(const struct fetching *fetching, struct fetching_progress *progress);

@@ -70,6 +70,7 @@ struct fetching {
     bool is_incompatible; /* the state cannot be opened, although the local disk works */
     bool is_damaged;      /* a file has a wrong checksum */
     bool needs_audit;
+    uint64_t audit_count;
     bool has_mismatch; /* the fetched records do not match their digest */
     struct error error;
     struct entry *part;
