@@ -17,6 +17,7 @@
 
 #include "build.h"
 #include "config/config_check.h"
+#include "config/file_modes.h"
 #include "config/identity.h"
 #include "config/protection.h"
 #include "config/reload.h"
@@ -72,6 +73,7 @@ static int force_new_cluster(struct node_options *options)
 {
     struct error error;
     directory_owner_warn(options->data);
+    file_modes_restrict_existing(options->data);
     enum recovery_outcome end = recovery_run(options, &error);
     if (end == RECOVERY_FAILED) {
         log_error("force-new-cluster", LOG_TEXT("message", error.text));
@@ -134,6 +136,7 @@ int main(int argc, char **argv)
     struct node_options options;
     struct error error = {0};
     bool is_ephemeral = argc > 1 && strcmp(argv[1], EPHEMERAL_FLAG) == 0;
+    file_modes_restrict_new();
     if (is_ephemeral) {
         ephemeral_begin();
         argc--; /* skip the flag by treating it as argv[0] */
@@ -195,6 +198,7 @@ int main(int argc, char **argv)
         log_fatal("start", error.text);
     }
     directory_owner_warn(options.data);
+    file_modes_restrict_existing(options.data);
     signal(SIGPIPE, SIG_IGN);
     process_allow_descriptors(LIMIT_CONNECTIONS + NODE_OWN_DESCRIPTORS);
     limit_retained_memory();
