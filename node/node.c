@@ -100,6 +100,22 @@ static void connect_parts(struct node *node)
     };
 }
 
+static bool start_sibling_check(struct node *node, struct error *error)
+{
+    const struct sibling_check_config config = {
+        .loop = node->loop,
+        .options = node->options,
+        .tls = node->certificates.client,
+        .callers = node->access.callers,
+        .cluster_id = node->core.cluster_id,
+        .predecessor_id = data_directory_predecessor(node->core.directory),
+        .start_index = node->core.applier.timeline.start_index,
+        .listed_address = node->core.address,
+        .is_replacement = node->peers.fence.is_replacement,
+    };
+    return sibling_check_start(&node->siblings, &config, error);
+}
+
 static bool open_network(struct node *node, struct error *error)
 {
     bool is_provisional;
@@ -110,7 +126,8 @@ static bool open_network(struct node *node, struct error *error)
     }
     /* The first check misses the listed address if the log needed a repair. */
     if (protection_check(node->options, node->core.address, error) != EXPOSURE_ALLOWED ||
-        !peers_start(&node->peers, node->loop, error)) {
+        !peers_start(&node->peers, node->loop, error) ||
+        (is_provisional && !start_sibling_check(node, error))) {
         return false;
     }
     node->access.forwards_over_tls = node->certificates.client != NULL;

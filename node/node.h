@@ -18,6 +18,7 @@
 #include "bulk_sender.h"
 #include "log_writer.h"
 #include "port_probes.h"
+#include "recovery/sibling_check.h"
 #include "recovery/standby_contact.h"
 #include "requests/cluster_guard.h"
 #include "scrub/scrubber.h"
@@ -52,6 +53,7 @@ struct node {
     struct certificates certificates;
     struct peers peers;
     struct port_probes probes;
+    struct sibling_check siblings;
     struct bulk_sender bulk_sender;
 
     struct rpc_server *server;

@@ -58,6 +58,7 @@ void node_update_health(struct node *node)
     /* A joining node has no ledger until it has received a snapshot. */
     bool has_ledger = core_applied_index(&node->core) > 0;
     bool serving = has_ledger && core_can_serve(&node->core) && !fence_is_set(&node->peers.fence) &&
+                   node->siblings.state == SIBLING_CHECK_PASSED &&
                    (core_leads(&node->core) || is_follower_ready(node));
     if (node->stopping.state != STOPPING_NONE) {
         return;

@@ -128,6 +128,12 @@ static void on_log_failed(void *context, const struct error *error)
     log_fatal("log", error->text);
 }
 
+static void check_siblings(struct node *node)
+{
+    sibling_check_upkeep(&node->siblings);
+    transport_set_suspended(node->peers.transport, node->siblings.state != SIBLING_CHECK_PASSED);
+}
+
 static void on_upkeep(uv_timer_t *timer)
 {
     struct node *node = timer->data;
@@ -138,6 +144,7 @@ static void on_upkeep(uv_timer_t *timer)
         &error);
     stall_report_log(&node->reported.stall, &node->core);
     port_probes_upkeep(&node->probes);
+    check_siblings(node);
     node_update_health(node);
     peers_sync_leader(&node->peers);
     node_must("replication", core_upkeep(&node->core, &error), &error);
@@ -177,6 +184,7 @@ void node_start_loop(struct node *node)
     node->upkeep_timer.data = node;
     node->iteration_check.data = node;
     peers_sync_members(&node->peers);
+    check_siblings(node);
     uv_check_start(&node->iteration_check, on_iteration_end);
     uv_timer_start(&node->upkeep_timer, on_upkeep, CORE_UPKEEP_MS, CORE_UPKEEP_MS);
     arm_replica_timer(node);

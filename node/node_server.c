@@ -22,7 +22,9 @@ static void on_notice(void *context, const char *text)
 static bool on_admit(void *context, struct rpc_call *call, const struct rpc_request_target *target,
                      struct rpc_denial *denial)
 {
-    return access_admit(&((struct node *)context)->access, call, target, denial);
+    struct node *node = context;
+    return (!access_is_on(&node->access) || access_admit(&node->access, call, target, denial)) &&
+           sibling_check_admits(&node->siblings, call, target, denial);
 }
 
 static void on_fallback_denial(void *context, const struct rpc_call *call,
@@ -82,6 +84,7 @@ bool node_open_server(struct node *node, struct error *error)
                                                        call_trace_answered, call_trace_end};
     char name[24];
     snprintf(name, sizeof name, "%" PRIu64, node->options->id);
+    bool may_refuse = access_is_on(&node->access) || node->siblings.state != SIBLING_CHECK_PASSED;
     const struct rpc_server_config server = {
         .address = node->options->client_address,
         .methods = node->service.methods,
@@ -102,7 +105,7 @@ bool node_open_server(struct node *node, struct error *error)
         .context = node,
         .on_notice = on_notice,
         .on_outcome = on_outcome,
-        .admit = access_is_on(&node->access) ? on_admit : NULL,
+        .admit = may_refuse ? on_admit : NULL,
         .is_node = is_node,
         .check_destination = check_destination,
         .on_admitted = on_admitted,

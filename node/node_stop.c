@@ -58,7 +58,7 @@ static void close_parts(void *context)
     }
     /* `closing` counts the pending calls of node_part_closed. Each of the close calls below
      * leads to one. If pool jobs are running, env_jobs_finished makes one more. */
-    enum { PARTS = 11 };
+    enum { PARTS = 12 };
     /* Stop the audits, in case the drain was skipped. Nothing else would end an audit that is
      * waiting for its log index, and a running audit would delay the shutdown. */
     audits_stop(&node->core);
@@ -70,6 +70,7 @@ static void close_parts(void *context)
     /* The tracer is closed after the server and the forwarder have ended their calls. */
     tracer_close(node->traces.tracer, node_part_closed, node);
     port_probes_close(&node->probes, node_part_closed, node);
+    sibling_check_close(&node->siblings, node_part_closed, node);
     bulk_sender_close(&node->bulk_sender, node_part_closed);
     backup_service_abandon(&node->backup);
     uv_close((uv_handle_t *)&node->backup.timer, handle_closed);

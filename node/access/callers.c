@@ -232,6 +232,11 @@ static bool is_admin_token(const struct callers *callers, struct bytes token)
     return callers->admin_token.len > 0 && secret_equal(token, buffer_bytes(&callers->admin_token));
 }
 
+struct bytes callers_admin_token(const struct callers *callers)
+{
+    return buffer_bytes(&callers->admin_token);
+}
+
 bool callers_is_admin_token(const struct callers *callers, const struct credential *credential)
 {
     return credential->kind == CREDENTIAL_TOKEN && is_admin_token(callers, credential->text);

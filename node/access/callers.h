@@ -60,6 +60,8 @@ enum callers_result {
 enum callers_result callers_find(struct callers *callers, const struct credential *credential,
                                  int64_t now_s, struct caller **found, struct error *why);
 
+/* Returns the admin token, which is empty if there is none. It is valid until the next poll. */
+struct bytes callers_admin_token(const struct callers *callers);
 /* Returns true if the credential is the admin token. Does not read the ledger. */
 bool callers_is_admin_token(const struct callers *callers, const struct credential *credential);
 

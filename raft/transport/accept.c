@@ -331,6 +331,10 @@ static bool pending_on_frame(struct connection *connection, struct frame_content
     if (connection->refused) {
         return error_set(error, "the peer kept sending after it was refused");
     }
+    if (connection->transport->is_suspended) {
+        refuse_temporarily(connection, "the node at this address does not serve; see its log");
+        return true;
+    }
     const struct hello ours = transport_own_hello(connection->transport);
     if (!lacks_tls(connection) && hello_is_related(&ours, &content->hello)) {
         refuse_relative(connection, &content->hello);

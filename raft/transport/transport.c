@@ -327,6 +327,11 @@ void transport_set_fenced(struct transport *transport, bool is_fenced)
     transport->self.is_fenced = is_fenced;
 }
 
+void transport_set_suspended(struct transport *transport, bool is_suspended)
+{
+    transport->is_suspended = is_suspended;
+}
+
 uint64_t transport_learn_predecessor(struct transport *transport)
 {
     /* The predecessor is the cluster from which this node's cluster was recovered. If this node

@@ -158,6 +158,7 @@ struct transport {
     uint64_t connections_made;
     struct transport_statistics statistics;
 
+    bool is_suspended;
     bool closing;
     size_t ref_count; /* libuv handles and requests that are still active */
     void (*closed)(void *context);

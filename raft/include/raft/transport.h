@@ -225,6 +225,9 @@ uint64_t transport_learn_predecessor(struct transport *transport);
 bool transport_replaces_predecessor(const struct transport *transport);
 /* Replaces transport_config.is_fenced. */
 void transport_set_fenced(struct transport *transport, bool is_fenced);
+/* While it is suspended, the transport refuses every hello temporarily, without identifying this
+ * node. Existing connections are not affected. */
+void transport_set_suspended(struct transport *transport, bool is_suspended);
 /* Sets this node's mark (raft/peer_mark.h). If the mark has changed, sends it to the connected
  * peers. Peers that connect later receive it too. */
 void transport_announce_mark(struct transport *transport, uint64_t sequence, uint64_t term);
