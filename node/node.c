@@ -118,10 +118,11 @@ static bool start_sibling_check(struct node *node, struct error *error)
 
 static bool open_network(struct node *node, struct error *error)
 {
+    bool is_rehearsal = node->core.applier.timeline.purpose != TIMELINE_SERVICE;
     bool is_provisional;
     if (!provisional_detect(&node->core, &is_provisional, error) ||
         (is_provisional && !fence_default_for_start(node->options, node->core.directory,
-                                                    node->core.address, error))) {
+                                                    node->core.address, is_rehearsal, error))) {
         return false;
     }
     /* The first check misses the listed address if the log needed a repair. */

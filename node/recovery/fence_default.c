@@ -30,6 +30,9 @@
 #define REPLACE_ADVICE                                                                             \
     "If a majority of the voters works, use `holdfast cluster replace` instead. Otherwise stop "   \
     "the old nodes, or " EXPLICIT_CHOICE
+#define LOOK_ADVICE                                                                                \
+    "To look at old data, restore with --read-only on, and use other client and peer addresses "   \
+    "than production's"
 
 static bool is_decided(const struct node_options *options)
 {
@@ -208,7 +211,9 @@ static bool check_unlisted(const char *address, const char *outcome, struct erro
         return has_waited;
     }
     return error_set(
-        error, "%s: a node at %s is still running, and has %s in its member list. " REPLACE_ADVICE,
+        error,
+        "%s: a node at %s is still running, and has %s in its member list. " REPLACE_ADVICE
+        ". " LOOK_ADVICE,
         outcome, address_plain(host), address);
 }
 
@@ -258,13 +263,14 @@ bool fence_default_store(const struct node_options *options, const struct data_d
 
 bool fence_default_for_start(const struct node_options *options,
                              const struct data_directory *directory, const char *listed_address,
-                             struct error *error)
+                             bool is_rehearsal, struct error *error)
 {
     struct buffer empty = {0};
     struct listening listening;
     char host[NI_MAXHOST];
     bool is_confirmed;
-    if (options->advertise_peer == NULL || strcmp(options->advertise_peer, listed_address) == 0) {
+    if (options->advertise_peer == NULL ||
+        (!is_rehearsal && strcmp(options->advertise_peer, listed_address) == 0)) {
         return true;
     }
     bool is_loaded =
@@ -282,10 +288,8 @@ bool fence_default_for_start(const struct node_options *options,
         return has_waited;
     }
     return error_set(error,
-                     "this copy was recovered for another peer address than %s, which a running "
-                     "node at %s has in its member list. To look at old data, restore with "
-                     "--read-only on, and start that copy with other client and peer addresses "
-                     "than production's. To replace the running cluster, stop its nodes, or "
-                     "repeat the recovery with --fence-predecessor on",
+                     "this recovered copy cannot start at %s, because a running node at %s has "
+                     "that address in its member list. " LOOK_ADVICE ". To replace the running "
+                     "cluster, stop its nodes, or repeat the recovery with --fence-predecessor on",
                      options->advertise_peer, address_plain(host));
 }

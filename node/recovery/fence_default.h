@@ -38,11 +38,12 @@ bool fence_default_store(const struct node_options *options, const struct data_d
                          struct error *error);
 
 /* For the start of a provisional cluster (provisional.h), before it opens any port. The recovery
- * has checked only `listed_address`. If the node is configured with another peer address, this
- * function repeats the check there, unless the recovery had --fence-predecessor on. A copy that
- * fences nothing is checked too, because clients would reach it at the same member's address. */
+ * has decided only about `listed_address`, and a rehearsal about none. If the node is configured
+ * with another peer address, this function listens there as for a restore, unless the recovery had
+ * --fence-predecessor on. A copy that fences nothing is checked too, because it would answer that
+ * member's clients. */
 bool fence_default_for_start(const struct node_options *options,
                              const struct data_directory *directory, const char *listed_address,
-                             struct error *error);
+                             bool is_rehearsal, struct error *error);
 
 #endif

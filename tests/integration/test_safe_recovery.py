@@ -6,6 +6,7 @@ import operator
 import re
 import shutil
 import socket
+import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
 
@@ -16,6 +17,7 @@ from harness import WORK, seconds, wait_until
 from recovery import NO_FENCE, RecoveryCase, Shop, facts_of, run
 from test_fencing import REPLACE, FencingCase, status
 from test_node_identity import IdentityCase
+from test_reload import GATEWAY
 from test_restore import ArchiveCase
 
 from cluster import new_address
@@ -333,7 +335,9 @@ class CopyAtAnotherAddress(DefaultCase):
         self.configure_as_member()
         self.copy.start()
         self.assertEqual(self.copy.wait_exit(), 1)
-        self.assertRegex(self.copy.log_events("start")[-1]["message"], "--read-only on.*other client and peer addresses")
+        self.assertRegex(
+            self.copy.log_events("start")[-1]["message"], "--read-only on.*other client and peer addresses"
+        )
         for node in self.running:
             self.assertFalse(status(node).fenced or node.log_events("split-brain"))
 
@@ -352,6 +356,27 @@ class CopyAtAnotherAddress(DefaultCase):
             node.start()
         self.wait_fenced(self.running)
 
+    def test_a_running_gateway_keeps_selling_from_production(self):
+        address, log = new_address(), WORK.new("gateway") / "log"
+        endpoints = ",".join(node.client_address for node in (self.stopped, *self.running))
+        gateway = harness.spawn([GATEWAY, "--address", address, "--endpoints", endpoints, "--log-file", log])
+        self.addCleanup(gateway.wait)
+        self.addCleanup(gateway.kill)
+        wait_until(lambda: log.exists() and '"started"' in log.read_text(), "the gateway does not start", 30)
+
+        def reserve(order):
+            body = json.dumps({"product_id": "MUG", "order_id": order, "quantity": 1}).encode()
+            headers = {"Content-Type": "application/json"}
+            request = urllib.request.Request(f"http://{address}/inventory/reserve", body, headers)
+            urllib.request.urlopen(request, timeout=seconds(30)).close()
+
+        reserve("order-1")
+        self.restore_copy()
+        self.assert_start_is_refused()
+        reserve("order-2")
+        stock = json.loads(self.holdfast(self.old, "stock", "get", "MUG", "-o", "json").stdout)["stock"]
+        self.assertEqual(stock["available"], 3)
+
     def test_a_forced_cluster_is_refused(self):
         new = ("--force-new-cluster", self.copy.data, "--peer-address", self.copy.peer_address, *NO_FENCE)
         self.expect(run(self.copy.program, "--data", self.stopped.data, *new, "--confirm-data-loss", self.old_id))
@@ -367,6 +392,13 @@ class CopyAtAnotherAddress(DefaultCase):
         self.restore_copy("--rehearsal", "on")
         self.holdfast(self.start_alone(self.new), "order", "sell", "order-1", "MUG=1")
         self.new.stop()
+        self.assert_start_is_refused()
+
+    def test_a_read_only_copy_is_refused_at_the_address_that_it_was_restored_for(self):
+        self.copy.peer_address = self.stopped.peer_address
+        refused = self.expect(run(*restore_command(self.backup, self.copy, self.copy.peer_address)), 1)
+        self.assertRegex(refused.stderr, "--read-only on.*than production's")
+        self.restore_copy("--read-only", "on")
         self.assert_start_is_refused()
 
     def test_a_confirmed_replacement_fences(self):
