@@ -118,7 +118,7 @@ static enum shedder_outcome outcome_of(const struct rpc_call *call, enum rpc_sta
         return SHEDDER_TIMED_OUT;
     }
     if (status != RPC_UNAVAILABLE && status != RPC_UNKNOWN && status != RPC_RESOURCE_EXHAUSTED) {
-        return SHEDDER_ANSWERED;
+        return status == RPC_OK ? SHEDDER_ANSWERED : SHEDDER_REJECTED;
     }
     bool is_near_deadline =
         call->deadline_ms != UINT64_MAX &&

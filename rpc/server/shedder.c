@@ -122,7 +122,6 @@ static void measure_capacity(struct shedder *shedder, uint64_t waited_ms, uint64
 
 static void count_answer(struct shedder *shedder, uint64_t waited_ms, uint64_t now_ms)
 {
-    measure_lowest_wait(shedder, waited_ms, now_ms);
     if (is_shedding(shedder, now_ms)) {
         measure_capacity(shedder, waited_ms, now_ms);
         /* In a slight overload, the queue takes long to reach its limit again. */
@@ -187,6 +186,9 @@ void shedder_finish(struct shedder *shedder, enum shedder_outcome outcome, uint6
     shedder->in_flight--;
     shedder->used_ms = now_ms;
     if (outcome == SHEDDER_ANSWERED) {
+        measure_lowest_wait(shedder, waited_ms, now_ms);
+    }
+    if (outcome == SHEDDER_ANSWERED || outcome == SHEDDER_REJECTED) {
         count_answer(shedder, waited_ms, now_ms);
     } else if (outcome == SHEDDER_TIMED_OUT) {
         count_timeout(shedder, waited_ms, now_ms);

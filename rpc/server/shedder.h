@@ -40,6 +40,7 @@
 
 enum shedder_outcome {
     SHEDDER_ANSWERED,
+    SHEDDER_REJECTED, /* answered with an error, possibly without a commit */
     SHEDDER_TIMED_OUT,
     SHEDDER_FAILED, /* an error that says nothing about the queue */
 };

@@ -192,7 +192,8 @@ class DistantNodes(http_callers.TestCase):
             set_round_trip(0.7)
             await asyncio.sleep(7)
             set_round_trip(round_trip)
-            await asyncio.sleep(15)
+            invalid = await buyers.offer([api.reserve(f"invalid-{i}", "") for i in range(150)], 10)
+            self.assertEqual(invalid[-1], 400)
             return await buyers.offer([api.reserve(f"patient-{i}", "1") for i in range(200)], 10_000, timeout=30)
 
         orders = [api.reserve(f"sale-{i}", "1") for i in range(30 * self.RATE)]

@@ -238,6 +238,22 @@ static void shedding_ends_after_an_overload_of_distant_nodes(void **state)
     }
 }
 
+static void an_invalid_call_does_not_show_what_a_commit_takes(void **state)
+{
+    struct shop *shop = distant_shop(state, 180);
+    shop->round_trip_ms = 600;
+    run(shop, 40, 7000);
+    assert_true(shop->refused > 0);
+    shop->round_trip_ms = 180;
+    for (unsigned i = 0; i < 1000; i++) {
+        if (shedder_admit(&shop->shedder, 0, shop->now_ms)) {
+            shedder_finish(&shop->shedder, SHEDDER_REJECTED, 0, shop->now_ms);
+        }
+        run(shop, 40, 12);
+    }
+    assert_true(shop->shedder.sheds_until_ms <= shop->now_ms);
+}
+
 static void a_lull_does_not_lower_the_capacity(void **state)
 {
     struct shop *shop = *state;
@@ -364,6 +380,7 @@ int main(void)
         TEST(many_callers_with_slow_commits_stay_within_their_timeout),
         TEST(shedding_ends_after_the_links_recover),
         TEST(shedding_ends_after_an_overload_of_distant_nodes),
+        TEST(an_invalid_call_does_not_show_what_a_commit_takes),
         TEST(a_lull_does_not_lower_the_capacity),
         TEST(only_shedding_refuses_a_call_that_was_read_late),
         TEST(a_pause_is_not_shed),
