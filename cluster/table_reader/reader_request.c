@@ -12,7 +12,7 @@
 /* The version of the request and its reply. Raise it with each incompatible change. The versions
  * can differ after an upgrade: a node that has not been restarted still serves the old console, but
  * runs the newly installed `holdfast` to read files. */
-#define PROTOCOL       1
+#define PROTOCOL       2
 #define MAX_LINE_BYTES (1u << 20)
 
 /* Reads the request line byte by byte, so that it consumes nothing of the file that follows. */

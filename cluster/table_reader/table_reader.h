@@ -5,7 +5,7 @@
  *
  * Standard input has one line of JSON, and then the file:
  *
- *     {"protocol": 1, "name": "stock.xlsx", "purpose": "import",
+ *     {"protocol": 2, "name": "stock.xlsx", "purpose": "import",
  *      "options": {"map": "sku=Article", "skip-empty": true}, "zones": ["Asia/Shanghai", "+08:00"],
  *      "warehouses": [{"warehouse": 2, "name": "North"}]}
  *

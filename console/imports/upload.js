@@ -73,7 +73,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  */
 
 const PATH = "/holdfast.console.Tables/ReadTable";
-const PROTOCOL = 1;
+const PROTOCOL = 2;
 const MAX_FILE_BYTES = 20 * 1024 * 1024;
 const PART_BYTES = 256 * 1024;
 /** The node allows 120 s for the upload, and 30 s for reading. */

@@ -129,7 +129,7 @@ class Files(harness.TestCase):
 
     def test_an_invalid_request_is_a_stop(self) -> None:
         for changes, problem in (
-            ({"protocol": 2}, "different releases"),
+            ({"protocol": 1}, "different releases"),
             ({"purpose": "other"}, "purpose"),
             ({"options": {"map": 1}}, "neither text nor true"),
             ({"options": {"zone": "Nowhere"}}, "unknown time zone"),

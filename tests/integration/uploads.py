@@ -20,7 +20,7 @@ class UploadError(Exception):
 
 
 def request_line(**changes: object) -> bytes:
-    request = {"protocol": 1, "name": "stock.csv", "purpose": "import", "options": {}, "zones": ["UTC"]}
+    request = {"protocol": 2, "name": "stock.csv", "purpose": "import", "options": {}, "zones": ["UTC"]}
     return json.dumps({**request, "warehouses": [], **changes}).encode() + b"\n"
 
 
