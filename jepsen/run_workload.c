@@ -26,7 +26,6 @@
 
 #include "base/limits.h"
 #include "clock.h"
-#include "linearizability/order_rules.h"
 #include "load.h"
 #include "report.h"
 
@@ -134,32 +133,6 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
 
 /* ---- the run ---- */
 
-/* Returns false if the cluster's ledger version is older than the checkers require. It asks only
- * the first endpoint, and passes if that is unreachable, because the other nodes may be serving. */
-static bool check_ledger_version(const struct arguments *arguments, struct error *error)
-{
-    hf_options options;
-    hf_status *status = NULL;
-    hf_options_init(&options);
-    options.endpoints = arguments->endpoints;
-    options.timeout_ms = (uint32_t)arguments->timeout_ms;
-    hf_client *client = hf_client_open(&options);
-    char first[LIMIT_ADDRESS_BYTES + 1];
-    snprintf(first, sizeof first, "%.*s", (int)strcspn(arguments->endpoints, ","),
-             arguments->endpoints);
-    bool is_older = client != NULL && hf_get_status(client, first, NULL, &status) == HF_OK &&
-                    status->ledger_version < ORDER_RULES_VERSION;
-    if (is_older) {
-        error_set(error,
-                  "the ledger has version %u, but the checkers need version %d; run holdfast "
-                  "cluster upgrade",
-                  status->ledger_version, ORDER_RULES_VERSION);
-    }
-    hf_free(status);
-    hf_client_close(client);
-    return !is_older;
-}
-
 static const char *endpoints_of(void *context, uint32_t client_number)
 {
     const struct arguments *arguments = context;
@@ -245,9 +218,6 @@ static bool run_load(struct load *load, uint64_t time_s, struct error *error)
 
 static bool run(struct arguments *arguments, const struct workload *workload, struct error *error)
 {
-    if (!check_ledger_version(arguments, error)) {
-        return false;
-    }
     if (mkdir(arguments->store, 0755) != 0 && errno != EEXIST) {
         return error_set(error, "%s: can't be created: %s", arguments->store, strerror(errno));
     }

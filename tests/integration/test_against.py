@@ -82,12 +82,6 @@ class Against(harness.TestCase):
         done = subprocess.run([RECHECK, store], capture_output=True, text=True, timeout=seconds(60), check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
-    def test_a_ledger_version_that_the_checkers_do_not_support(self):
-        cluster = self.open_cluster(1, ledger_version=1)
-        process = self.against(f"{cluster.endpoints},127.0.0.1:1", "single", self.directory / "old", "--time", 1)
-        self.assertIn("the ledger has version 1, but the checkers need version 2", self.finish(process))
-        self.assertEqual(process.returncode, 2)
-
     def test_what_cannot_be_run(self):
         process = self.against("127.0.0.1:1", "single", self.directory / "nobody", "--timeout", 300)
         self.assertIn("can't be set", self.finish(process))
