@@ -4,8 +4,8 @@
 #include <time.h>
 
 #include "base/limits.h"
+#include "base/released.h"
 
-#define REQUIRED_VERSION 7
 /* The ledger version of a new cluster, until its leader raises it. */
 #define INITIAL_VERSION 1
 #define RAISE_WAIT_MS   (BOOTSTRAP_WAIT_MS + 1000)
@@ -18,7 +18,7 @@ static unsigned reported_version(struct cli *cli, const struct endpoints *endpoi
 {
     unsigned version = 0;
     const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
-    for (size_t i = 0; i < endpoints->count && version < REQUIRED_VERSION; i++) {
+    for (size_t i = 0; i < endpoints->count && version < RELEASED_LEDGER_VERSION; i++) {
         hf_status *status;
         if (hf_get_status(cli->client, endpoints->each[i], &options, &status) == HF_OK &&
             status->ledger_version > version) {
@@ -51,12 +51,12 @@ static bool await_version(struct cli *cli, const struct endpoints *endpoints)
         nanosleep(&pause, NULL);
     }
     /* If no node reports a version, the ledger still refuses the fields that it lacks. */
-    return version == 0 || version >= REQUIRED_VERSION ||
+    return version == 0 || version >= RELEASED_LEDGER_VERSION ||
            cli_fail(cli, EXIT_CODE_REFUSED,
-                    "this command requires ledger version %d, but the cluster is at version %u; "
+                    "this command requires ledger version %u, but the cluster is at version %u; "
                     "nothing was changed. Raising it cannot be undone. To raise it, run: holdfast "
-                    "cluster upgrade --to %d",
-                    REQUIRED_VERSION, version, REQUIRED_VERSION);
+                    "cluster upgrade --to %u",
+                    RELEASED_LEDGER_VERSION, version, RELEASED_LEDGER_VERSION);
 }
 
 bool cli_require_ledger_version(struct cli *cli)
@@ -65,7 +65,7 @@ bool cli_require_ledger_version(struct cli *cli)
     if (!cli_connect(cli) || !cli_split_endpoints(cli, &endpoints)) {
         return false;
     }
-    bool good = reported_version(cli, &endpoints) >= REQUIRED_VERSION ||
+    bool good = reported_version(cli, &endpoints) >= RELEASED_LEDGER_VERSION ||
                 (await_leader(cli) && await_version(cli, &endpoints));
     endpoints_free(&endpoints);
     return good;

@@ -4,12 +4,10 @@
 
 #include "base/error.h"
 #include "base/phrases.h"
+#include "base/released.h"
 
-/* The previous release's newest ledger version. The advice names a later one only if the request
- * needs it, because that raise ends the rollback. */
-#define ADVISED_LEDGER_VERSION 7u
-
-/* Returns false. */
+/* Returns false. The advice names a version above the previous release's only if the request needs
+ * it, because that raise ends the rollback. */
 static inline bool version_refuse(struct error *error, const char *request, unsigned since,
                                   unsigned version)
 {
@@ -19,7 +17,7 @@ static inline bool version_refuse(struct error *error, const char *request, unsi
                         "soon after it starts. Otherwise upgrade all nodes, then run: holdfast "
                         "cluster upgrade --to %u",
                         request, since, version,
-                        since > ADVISED_LEDGER_VERSION ? since : ADVISED_LEDGER_VERSION);
+                        since > RELEASED_LEDGER_VERSION ? since : RELEASED_LEDGER_VERSION);
 }
 
 #endif

@@ -27,6 +27,7 @@
 #include <stdlib.h>
 
 #include "base/phrases.h"
+#include "base/released.h"
 
 enum { SPAN_BYTES = 32 };
 
@@ -287,8 +288,8 @@ static bool may_rewind(const struct core *core, int64_t to_ms, struct error *why
         return error_set(why,
                          "that " PHRASE_NEEDS_LEDGER_VERSION
                          " %d, but the cluster is at version %u. Upgrade all nodes, then run: "
-                         "holdfast cluster upgrade",
-                         LEDGER_VERSION_CLOCKS, facts->version);
+                         "holdfast cluster upgrade --to %u",
+                         LEDGER_VERSION_CLOCKS, facts->version, RELEASED_LEDGER_VERSION);
     }
     if (!facts->can_rewind) {
         return error_set(why, "the ledger has reached its maximum number of corrections");
@@ -437,12 +438,9 @@ static void describe_step(const struct core *core, int64_t offset_ms,
     if (offset_ms < 0) {
         snprintf(text, CLOCK_WARNING_BYTES,
                  "ledger time is %s ahead of the wall clocks of a majority of the voters. If the "
-                 "clocks are wrong, correct them. If they are right, set ledger time back: %s"
+                 "clocks are wrong, correct them. If they are right, set ledger time back: "
                  "holdfast cluster confirm-time",
-                 span_text(offset_ms, span),
-                 core->applier.facts.version < LEDGER_VERSION_CLOCKS
-                     ? "holdfast cluster upgrade, then "
-                     : "");
+                 span_text(offset_ms, span));
         return;
     }
     snprintf(text, CLOCK_WARNING_BYTES,
