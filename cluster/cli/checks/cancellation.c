@@ -127,7 +127,8 @@ void check_cancellation(struct subject *subject)
         return;
     }
     if (has_open && order->confirmed_at_ms != 0) {
-        subject_require_version(subject); /* at which the ledger refuses such a cancellation */
+        /* From the required version on, the ledger itself refuses this cancellation. */
+        subject_require_version(subject);
         return;
     }
     if (request->occurred_at_ms == 0) {

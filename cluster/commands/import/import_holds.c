@@ -488,8 +488,7 @@ void import_holds(const struct import *import, struct table_file *file)
         put_confirmed_first(&run);
     }
     warn_about_skipped(&run);
-    if (cli_connect(import->cli) && check_expiry_times(&run, &log_index) &&
-        handle_existing_holds(&run, log_index) &&
+    if (check_expiry_times(&run, &log_index) && handle_existing_holds(&run, log_index) &&
         (import->dry_run ? predict_holds(&run) : send_orders(&run))) {
         warn_about_doubts(&run);
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);

@@ -199,7 +199,7 @@ static bool compare_wanted_rows(struct comparison *run, const bool *wanted)
 {
     struct cli *cli = run->import->cli;
     bool is_empty;
-    if (!cli_connect(cli) || !ledger_is_empty(cli, true, &is_empty)) {
+    if (!ledger_is_empty(cli, true, &is_empty)) {
         return false;
     }
     if (!is_empty) {

@@ -193,7 +193,7 @@ void import_items(const struct import *import, struct table_file *file)
     struct line_errors bad = {0};
     if (!item_list_read(&list, import, file, &bad)) {
         import_refuse_file(import, &bad);
-    } else if (cli_connect(import->cli) && compare_all(&run)) {
+    } else if (compare_all(&run)) {
         if (send_differences(&run)) {
             print_summary(&run);
         }

@@ -323,7 +323,7 @@ static bool import_one(struct transfers_import *run, uint32_t number)
 
 static void run_import(struct transfers_import *run)
 {
-    bool good = cli_connect(run->import->cli);
+    bool good = true;
     for (uint32_t i = 0; good && i < run->ids.count; i++) {
         progress_show(i, run->ids.count, "transfers");
         good = import_one(run, i);

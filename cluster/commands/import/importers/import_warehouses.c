@@ -266,7 +266,7 @@ static void print_summary(const struct warehouses_import *run)
 
 static void run_import(struct warehouses_import *run)
 {
-    bool good = cli_connect(run->import->cli);
+    bool good = true;
     for (uint32_t i = 0; good && i < run->numbers.count; i++) {
         good = import_row(run, &run->rows[i]);
     }
