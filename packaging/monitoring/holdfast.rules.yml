@@ -749,11 +749,10 @@ groups:
           runbook: docs/operating/backup.md
 
       - alert: HoldfastBackupNotValid
-        # Releases before ledger version 6 do not report their verification, and neither does an archiver.
+        # An archiver does not report its verification.
         expr: >-
           max by (job) (max_over_time(holdfast_backup_timestamp_seconds[30d]))
           > max by (job) (max_over_time(holdfast_backup_verified_timestamp_seconds[30d]))
-          and on (job) holdfast_ledger_version >= 6
           unless on () holdfast_archive_lag_seconds
         for: 3h
         labels: {severity: warning}

@@ -86,19 +86,14 @@ tests:
           - {labels: '{alertname="HoldfastCommandsFail", instance="stuck"}', value: 1}
           - {labels: '{alertname="HoldfastClientPortUnreachable", instance="follower"}', value: 1}
 
-  - name: the last backup must pass verification, from ledger version 6 on
+  - name: the last backup must pass verification
     interval: 1m
     input_series:
-      - {series: 'holdfast_ledger_version{job="invalid"}', values: "6x200"}
       - {series: 'holdfast_backup_timestamp_seconds{job="invalid"}', values: "60x200"}
       - {series: 'holdfast_backup_verified_timestamp_seconds{job="invalid"}', values: "0x200"}
-      - {series: 'holdfast_ledger_version{job="second-node"}', values: "6x200"}
       - {series: 'holdfast_backup_timestamp_seconds{job="second-node", instance="a"}', values: "60x200"}
       - {series: 'holdfast_backup_timestamp_seconds{job="second-node", instance="b"}', values: "90x200"}
       - {series: 'holdfast_backup_verified_timestamp_seconds{job="second-node", instance="b"}', values: "0x30 90x170"}
-      - {series: 'holdfast_ledger_version{job="earlier"}', values: "5x200"}
-      - {series: 'holdfast_backup_timestamp_seconds{job="earlier"}', values: "60x200"}
-      - {series: 'holdfast_backup_verified_timestamp_seconds{job="earlier"}', values: "0x200"}
     promql_expr_test:
       - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
         eval_time: 190m
