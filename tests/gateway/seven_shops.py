@@ -13,7 +13,6 @@ from shops import CHECKED, Shop, new_order, outage, pay_by_call, wait_for_late_c
 from cluster import adjust_stock
 
 ON_HAND, UNITS = 10, 2
-SITUATIONS = ("restart", "outage", "hanging order service")
 # `sales` is how often the ledger has sold the order. `taken` also counts the shop's own adjustment.
 Result = collections.namedtuple("Result", "reply sales taken")
 SOLD, REFUSED = Result("ok", 1, 1), Result("expired", 0, 0)

@@ -22,8 +22,6 @@ from cluster import reserve
 
 
 class SevenShops(harness.TestCase):
-    """test_released_shops.py compares them with the previous release."""
-
     def check(self, situation, **expected):
         expected |= dict.fromkeys(("records_afterwards", "locks_the_row", "has_cancelled"), REFUSED)
         expected["never_calls"] = Result(None, 1, 1)

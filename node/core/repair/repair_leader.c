@@ -81,7 +81,7 @@ static uint64_t best_successor(const struct core *core, bool must_be_untried)
 }
 
 /* Chooses the next target, and starts over once all have been tried. Targets rotate because a
- * halted voter of an earlier release does not report that it is unfit, and ignores the transfer. */
+ * voter may ignore the transfer before it has reported that it is unfit. */
 static uint64_t choose_successor(struct core *core)
 {
     struct repair *repair = &core->repair;

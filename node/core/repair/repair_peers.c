@@ -4,7 +4,7 @@
  * A member can have wrong records without knowing it. Once its copy has failed the audit, the
  * member is "distrusted": it is not asked for another copy, and is not made the leader. That ends
  * when the member reports the damage itself, because its next offer is then of a repaired state.
- * Members of an earlier release never do, so distrust also expires.
+ * A member whose scrubber is off may never do that, so distrust also expires.
  */
 #include "repair_internal.h"
 

@@ -8,7 +8,7 @@
 #ifndef BASE_PHRASES_H
 #define BASE_PHRASES_H
 
-/* A node's errors, which the gateway, the command line and the client libraries match. */
+/* A node's errors, which released gateways, command lines or client libraries match. */
 #define PHRASE_NEEDS_LEDGER_VERSION "needs ledger version"
 #define PHRASE_CANNOT_AUTHENTICATE  "cannot authenticate callers"
 
