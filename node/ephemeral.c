@@ -83,10 +83,10 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
  * the version to be raised, and then serves anyway. */
 static bool is_ready(const struct node *node)
 {
-    const struct core *core = &node->core;
+    const struct core *core = node->core;
     return node->metrics.is_serving &&
-           (core->applier.facts.version >= core->config.ledger_version_known ||
-            core->auto_raise.needs_operator);
+           (core_ledger_version(core) >= core_config(core)->ledger_version_known ||
+            core_raise_needs_operator(core));
 }
 
 static void on_announce_timer(uv_timer_t *timer)

@@ -24,7 +24,7 @@ static inline bool node_check_state_read(struct core *core, bool ok, const struc
 {
     if (!ok) {
         damage_or_fail(core, DAMAGE_BY_USE, error);
-        node_must("state", !core->failed, &core->failure);
+        node_must("state", core_failure(core) == NULL, core_failure(core));
     }
     return ok;
 }
@@ -37,7 +37,7 @@ static inline struct ledger *node_readable_ledger(struct core *core)
     if (!core_has_usable_state(core)) {
         return NULL;
     }
-    struct ledger *ledger = applier_readable_ledger(&core->applier, &error);
+    struct ledger *ledger = core_readable_ledger(core, &error);
     node_check_state_read(core, ledger != NULL, &error);
     return ledger;
 }

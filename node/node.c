@@ -48,7 +48,7 @@ void node_apply_options(struct node *node)
     rpc_server_set_host_names(node->server, options->host_names);
     transport_set_node_hosts(node->peers.transport, options->node_hosts);
     node_set_tracing(node);
-    core_reconfigure(&node->core, &tuned);
+    core_reconfigure(node->core, &tuned);
     bulk_sender_set_rate(&node->bulk_sender, options->snapshot_rate_bytes);
 }
 
@@ -57,13 +57,13 @@ static void connect_parts(struct node *node)
 {
     struct requests *requests = &node->requests;
     node->peers = (struct peers){
-        .core = &node->core, .options = node->options, .certificates = &node->certificates};
+        .core = node->core, .options = node->options, .certificates = &node->certificates};
     node->probes = (struct port_probes){.loop = node->loop, .peers = &node->peers};
     node->access =
-        (struct access){.core = &node->core, .service = &node->service, .loop = node->loop};
+        (struct access){.core = node->core, .service = &node->service, .loop = node->loop};
     *requests =
-        (struct requests){.core = &node->core, .peers = &node->peers, .access = &node->access};
-    requests->prefetch.core = &node->core;
+        (struct requests){.core = node->core, .peers = &node->peers, .access = &node->access};
+    requests->prefetch.core = node->core;
     arena_init(&requests->arena, LIMIT_DECODE_BYTES);
     arena_init(&requests->replies, LIMIT_REPLY_ARENA_BYTES);
     requests->reports = report_reuse_new(&node->options->memory);
@@ -107,10 +107,10 @@ static bool start_sibling_check(struct node *node, struct error *error)
         .options = node->options,
         .tls = node->certificates.client,
         .callers = node->access.callers,
-        .cluster_id = node->core.cluster_id,
-        .predecessor_id = data_directory_predecessor(node->core.directory),
-        .start_index = node->core.applier.timeline.start_index,
-        .listed_address = node->core.address,
+        .cluster_id = core_cluster_id(node->core),
+        .predecessor_id = data_directory_predecessor(core_directory(node->core)),
+        .start_index = core_applier(node->core)->timeline.start_index,
+        .listed_address = core_address(node->core),
         .is_replacement = node->peers.fence.is_replacement,
     };
     return sibling_check_start(&node->siblings, &config, error);
@@ -118,15 +118,16 @@ static bool start_sibling_check(struct node *node, struct error *error)
 
 static bool open_network(struct node *node, struct error *error)
 {
-    bool is_rehearsal = node->core.applier.timeline.purpose != TIMELINE_SERVICE;
+    bool is_rehearsal = core_applier(node->core)->timeline.purpose != TIMELINE_SERVICE;
     bool is_provisional;
-    if (!provisional_detect(&node->core, &is_provisional, error) ||
-        (is_provisional && !fence_default_for_start(node->options, node->core.directory,
-                                                    node->core.address, is_rehearsal, error))) {
+    if (!provisional_detect(node->core, &is_provisional, error) ||
+        (is_provisional &&
+         !fence_default_for_start(node->options, core_directory(node->core),
+                                  core_address(node->core), is_rehearsal, error))) {
         return false;
     }
     /* The first check misses the listed address if the log needed a repair. */
-    if (protection_check(node->options, node->core.address, error) != EXPOSURE_ALLOWED ||
+    if (protection_check(node->options, core_address(node->core), error) != EXPOSURE_ALLOWED ||
         !peers_start(&node->peers, node->loop, error) ||
         (is_provisional && !start_sibling_check(node, error))) {
         return false;
@@ -136,7 +137,7 @@ static bool open_network(struct node *node, struct error *error)
                      send_bulk_now, node);
     uv_timer_init(node->loop, &node->backup.timer);
     node->backup.timer.data = node;
-    cluster_guard_open(&node->guard, &node->core);
+    cluster_guard_open(&node->guard, node->core);
     return node_open_server(node, error);
 }
 
@@ -156,26 +157,28 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
 {
     *node =
         (struct node){.options = options, .loop = loop, .reported.serving_since_ms = node_now_ms()};
+    node->core = core_new();
     connect_parts(node);
     /* Run the startup steps in order, and stop at the first failure. The addresses are checked
      * in advance only on the first start. */
     if ((is_first_start(options) && !addresses_are_free(options, error)) ||
         !certificates_open(&node->certificates, options, error) ||
         !access_open(&node->access, options, &node->pages, error) || !node_open_core(node, error) ||
-        !rejection_check(&node->core, error) || !open_network(node, error) ||
+        !rejection_check(node->core, error) || !open_network(node, error) ||
         !node_start_core(node, error)) {
         return false; /* the process exits, which releases its descriptors and its lock */
     }
     node->metrics.log_writer = node->log_writer;
     node->metrics.server = node->server;
-    scrubber_open(&node->scrubber, &node->core);
+    scrubber_open(&node->scrubber, node->core);
     node_start_loop(node);
     char cluster_id[17];
-    snprintf(cluster_id, sizeof cluster_id, "%016" PRIx64, node->core.cluster_id);
+    snprintf(cluster_id, sizeof cluster_id, "%016" PRIx64, core_cluster_id(node->core));
     log_info("started", LOG_TEXT("version", HOLDFAST_VERSION), LOG_TEXT("cluster", cluster_id),
-             LOG_TEXT("client", options->advertise_client), LOG_TEXT("peer", node->core.address),
-             LOG_TEXT("data", options->data), LOG_NUMBER("memory", options->memory_bytes),
-             LOG_NUMBER("applied", core_applied_index(&node->core)),
-             LOG_NUMBER("last", log_store_last_index(node->core.log)));
+             LOG_TEXT("client", options->advertise_client),
+             LOG_TEXT("peer", core_address(node->core)), LOG_TEXT("data", options->data),
+             LOG_NUMBER("memory", options->memory_bytes),
+             LOG_NUMBER("applied", core_applied_index(node->core)),
+             LOG_NUMBER("last", log_store_last_index(core_log(node->core))));
     return true;
 }

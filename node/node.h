@@ -42,7 +42,7 @@ struct node {
     const struct node_options *options;
     uv_loop_t *loop;
 
-    struct core core;
+    struct core *core;
     struct log_writer *log_writer;
     struct answer_first answer_first;
     struct stock_prefetch prefetch;

@@ -67,7 +67,7 @@ static bool env_write_log(void *context, uint64_t generation, uint64_t first_ind
                           struct entry *const *entries, size_t count, struct error *error)
 {
     struct node *node = context;
-    if (node->core.state == REPLICA_FOLLOWER) {
+    if (core_role(node->core) == REPLICA_FOLLOWER) {
         answer_first_writing(&node->answer_first, first_index, uv_now(node->loop));
     }
     return log_writer_queue(node->log_writer, generation, first_index, entries, count) ||
@@ -84,7 +84,7 @@ static bool env_applies_later(void *context, uint64_t index)
 static bool env_prefetches(void *context, const struct entry *entry)
 {
     struct node *node = context;
-    return stock_prefetch_delays(&node->prefetch, &node->core, entry);
+    return stock_prefetch_delays(&node->prefetch, node->core, entry);
 }
 
 static void env_warn(void *context, const char *what, const char *message_text)
@@ -194,8 +194,9 @@ static const char *state_name(enum replica_state state)
 static void env_role_changed(void *context)
 {
     struct node *node = context;
-    log_info("role", LOG_TEXT("state", state_name(node->core.state)),
-             LOG_NUMBER("term", node->core.term), LOG_NUMBER("leader", node->core.leader_id));
+    log_info("role", LOG_TEXT("state", state_name(core_role(node->core))),
+             LOG_NUMBER("term", core_term(node->core)),
+             LOG_NUMBER("leader", core_leader_id(node->core)));
     peers_log_leader_change(&node->peers);
     if (node->peers.forwarder != NULL) {
         peers_sync_leader(&node->peers);
@@ -256,5 +257,5 @@ bool node_open_core(struct node *node, struct error *error)
         .accepted_loss_term = options->accepted_loss_term,
         .seed = (uint32_t)random[1],
     };
-    return core_open(&node->core, &config, &env, error);
+    return core_open(node->core, &config, &env, error);
 }

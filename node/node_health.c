@@ -11,7 +11,7 @@
 static bool counts_for_quorum(const struct node *node)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(node->core.replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(node->core), members, LIMIT_NODES);
     size_t voters = 0;
     bool is_voter = false;
     for (size_t i = 0; i < count; i++) {
@@ -27,9 +27,9 @@ static bool counts_for_quorum(const struct node *node)
 /* Returns true if a command that is sent to this serving node would be executed. */
 static bool takes_commands(const struct node *node)
 {
-    return core_leads(&node->core)
-               ? core_executes_commands(&node->core)
-               : !node->core.applier.facts.is_read_only && port_probes_leader_serves(&node->probes);
+    return core_leads(node->core)
+               ? core_executes_commands(node->core)
+               : !core_facts(node->core)->is_read_only && port_probes_leader_serves(&node->probes);
 }
 
 /* The age of the state is known from the moment at which the node first catches up with a leader.
@@ -37,7 +37,7 @@ static bool takes_commands(const struct node *node)
 static bool is_follower_ready(const struct node *node)
 {
     uint64_t age_ms;
-    return core_state_age(&node->core, &age_ms) && forwarder_leader(node->peers.forwarder) != NULL;
+    return core_state_age(node->core, &age_ms) && forwarder_leader(node->peers.forwarder) != NULL;
 }
 
 void node_publish_health(struct node *node, bool serving)
@@ -56,10 +56,10 @@ void node_publish_health(struct node *node, bool serving)
 void node_update_health(struct node *node)
 {
     /* A joining node has no ledger until it has received a snapshot. */
-    bool has_ledger = core_applied_index(&node->core) > 0;
-    bool serving = has_ledger && core_can_serve(&node->core) && !fence_is_set(&node->peers.fence) &&
+    bool has_ledger = core_applied_index(node->core) > 0;
+    bool serving = has_ledger && core_can_serve(node->core) && !fence_is_set(&node->peers.fence) &&
                    node->siblings.state == SIBLING_CHECK_PASSED &&
-                   (core_leads(&node->core) || is_follower_ready(node));
+                   (core_leads(node->core) || is_follower_ready(node));
     if (node->stopping.state != STOPPING_NONE) {
         return;
     }
@@ -73,9 +73,9 @@ void node_update_health(struct node *node)
         return;
     }
     uint64_t now = node_now_ms();
-    log_info(serving ? "serving" : "not-serving", LOG_NUMBER("term", node->core.term),
-             LOG_NUMBER("leader", node->core.leader_id),
-             LOG_NUMBER("applied", core_applied_index(&node->core)),
+    log_info(serving ? "serving" : "not-serving", LOG_NUMBER("term", core_term(node->core)),
+             LOG_NUMBER("leader", core_leader_id(node->core)),
+             LOG_NUMBER("applied", core_applied_index(node->core)),
              LOG_NUMBER("after_ms", now - node->reported.serving_since_ms));
     node->metrics.is_serving = serving;
     node->reported.serving_since_ms = now;

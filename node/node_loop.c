@@ -36,7 +36,7 @@ static void on_replica_timer(uv_timer_t *timer)
 static void arm_replica_timer(struct node *node)
 {
     uint64_t now = node_now_ms();
-    uint64_t next = core_next_ms(&node->core);
+    uint64_t next = core_next_ms(node->core);
     if (watch_service_has_work(&node->watches)) {
         next = now;
     } else if (node->prefetch.running > 0 && next <= now) {
@@ -96,17 +96,17 @@ static void on_iteration_end(uv_check_t *iteration_check)
     if (answer_first_end_if_written(&node->answer_first)) {
         transport_flush(node->peers.transport);
     }
-    node_must("replication", core_end_iteration(&node->core, &error), &error);
+    node_must("replication", core_end_iteration(node->core, &error), &error);
     node->requests.checks = (struct state_attempt){0};
     read_prefetch_poll(&node->requests.prefetch);
     cluster_changes_poll(&node->cluster.changes);
     watch_service_run(&node->watches);
     arm_replica_timer(node);
     if (node->stopping.state == STOPPING_TRANSFERRING &&
-        stopping_poll(&node->stopping, &node->core)) {
+        stopping_poll(&node->stopping, node->core)) {
         node_begin_drain(node);
     } else if (node->stopping.state == STOPPING_DRAINING) {
-        stopping_transfer_while_draining(&node->stopping, &node->core);
+        stopping_transfer_while_draining(&node->stopping, node->core);
     }
     record_iteration(node, since, node_now_ms());
 }
@@ -117,7 +117,7 @@ static void on_log_written(void *context, uint64_t generation, uint64_t last_ind
     struct error error;
     if (node->closing == 0) {
         answer_first_written(&node->answer_first);
-        node_must("replication", core_log_written(&node->core, generation, last_index, &error),
+        node_must("replication", core_log_written(node->core, generation, last_index, &error),
                   &error);
     }
 }
@@ -140,25 +140,25 @@ static void on_upkeep(uv_timer_t *timer)
     struct error error;
     node_must(
         "manifest",
-        cluster_guard_learn_predecessor(&node->guard, &node->core, node->peers.transport, &error),
+        cluster_guard_learn_predecessor(&node->guard, node->core, node->peers.transport, &error),
         &error);
-    stall_report_log(&node->reported.stall, &node->core);
+    stall_report_log(&node->reported.stall, node->core);
     port_probes_upkeep(&node->probes);
     check_siblings(node);
     node_update_health(node);
     peers_sync_leader(&node->peers);
-    node_must("replication", core_upkeep(&node->core, &error), &error);
+    node_must("replication", core_upkeep(node->core, &error), &error);
     peers_sync_members(&node->peers);
     peers_compare_logs(&node->peers);
-    snapshot_service_log(&node->reported.snapshots, &node->core);
+    snapshot_service_log(&node->reported.snapshots, node->core);
     scrubber_upkeep(&node->scrubber, node->options->scrub_interval_ms,
                     node->options->scrub_rate_bytes);
-    segment_watch_upkeep(&node->segment_watch, &node->core);
+    segment_watch_upkeep(&node->segment_watch, node->core);
     if (cluster_is_remote(&node->peers)) {
-        standby_contact_upkeep(&node->contact, &node->core);
+        standby_contact_upkeep(&node->contact, node->core);
     }
     watch_service_upkeep(&node->watches);
-    report_reuse_upkeep(node->requests.reports, core_now_ms(&node->core));
+    report_reuse_upkeep(node->requests.reports, core_now_ms(node->core));
     table_service_upkeep(&node->tables);
     hot_skus_upkeep(admission_hot_skus(node->ledger.admission), node_now_ms());
     hot_skus_upkeep(node->requests.hot_reads, node_now_ms());
@@ -170,8 +170,8 @@ bool node_start_core(struct node *node, struct error *error)
 {
     const struct log_writer_events events = {
         .context = node, .written = on_log_written, .failed = on_log_failed};
-    node->log_writer = log_writer_open(node->loop, node->core.log, &events, error);
-    return node->log_writer != NULL && core_start(&node->core, error);
+    node->log_writer = log_writer_open(node->loop, core_log(node->core), &events, error);
+    return node->log_writer != NULL && core_start(node->core, error);
 }
 
 void node_start_loop(struct node *node)

@@ -19,10 +19,10 @@ void node_part_closed(void *context)
         return;
     }
     struct error error;
-    uint64_t term = node->core.term;
+    uint64_t term = core_term(node->core);
     /* A failed close loses no data, because the log has every entry. It is still fatal, so that the
      * operator checks the disk. */
-    node_must("state", core_close(&node->core, &error), &error);
+    node_must("state", core_close(node->core, &error), &error);
     scrubber_close(&node->scrubber);
     verify_service_clear(&node->verify);
     call_times_free(node->metrics.call_times);
@@ -39,6 +39,7 @@ void node_part_closed(void *context)
     arena_free(&node->requests.replies);
     certificates_close(&node->certificates);
     tracer_free(node->traces.tracer);
+    core_free(node->core);
     log_info("stopped", LOG_NUMBER("term", term));
     node->stopped(node->stopped_context);
 }
@@ -61,9 +62,9 @@ static void close_parts(void *context)
     enum { PARTS = 12 };
     /* Stop the audits, in case the drain was skipped. Nothing else would end an audit that is
      * waiting for its log index, and a running audit would delay the shutdown. */
-    audits_stop(&node->core);
-    node->closing = PARTS + (node->core.pool_jobs > 0 ? 1 : 0);
-    core_abandon(&node->core);
+    audits_stop(node->core);
+    node->closing = PARTS + (core_has_jobs(node->core) ? 1 : 0);
+    core_abandon(node->core);
     cluster_changes_abandon(&node->cluster.changes);
     rpc_server_close(node->server, node_part_closed, node);
     forwarder_close(node->peers.forwarder, node_part_closed, node);
@@ -91,10 +92,10 @@ static void on_drain_timeout(uv_timer_t *timer)
 void node_begin_drain(struct node *node)
 {
     node->stopping = (struct stopping){.state = STOPPING_DRAINING};
-    audits_stop(&node->core);
+    audits_stop(node->core);
     /* End the waiting TakeSnapshot calls. The periodic upkeep would answer them, but it no
      * longer runs during the drain. */
-    snapshots_abandon(node->core.snapshots);
+    snapshots_abandon(core_snapshots(node->core));
     log_info("draining",
              LOG_TEXT("message", "draining: rejecting new calls and finishing those in flight"));
     /* Reuse the upkeep timer for the drain's timeout. */
@@ -118,7 +119,7 @@ void node_stop(struct node *node, void (*stopped)(void *context), void *context)
     node->stopped_context = context;
     log_info("stopping", LOG_TEXT("message", "received a stop signal"));
     node_publish_health(node, false);
-    if (!stopping_begin(&node->stopping, &node->core)) {
+    if (!stopping_begin(&node->stopping, node->core)) {
         node_begin_drain(node);
     }
 }

@@ -33,7 +33,7 @@ static void on_peer_message(void *context, uint64_t peer_id, struct peer_message
 {
     struct peers *peers = context;
     struct error error;
-    if (peers->core->is_abandoned || fence_is_set(&peers->fence)) {
+    if (core_is_abandoned(peers->core) || fence_is_set(&peers->fence)) {
         peer_message_free(message);
         return;
     }
@@ -52,7 +52,7 @@ static void on_connected(void *context, uint64_t peer_id, uint64_t incarnation,
         log_warning("access", LOG_NUMBER("peer", peer_id), LOG_TEXT("message", error.text));
     }
     log_info("peer-connected", LOG_NUMBER("peer", peer_id), LOG_TEXT("client", client_address));
-    if (!peers->core->is_abandoned) {
+    if (!core_is_abandoned(peers->core)) {
         core_peer_connected(peers->core, peer_id, incarnation);
         peers_sync_leader(peers);
     }
@@ -81,7 +81,7 @@ static void on_refused_as_removed(void *context, uint64_t peer_id, uint64_t remo
 {
     struct peers *peers = context;
     (void)peer_id; /* on_refused follows, and logs the peer and its reason */
-    if (!peers->core->is_abandoned) {
+    if (!core_is_abandoned(peers->core)) {
         core_report_removed(peers->core, removed_index);
     }
 }
@@ -96,11 +96,11 @@ static void on_refused(void *context, uint64_t peer_id, const char *reason)
 {
     struct peers *peers = context;
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(peers->core), members, LIMIT_NODES);
     log_error("refused-by-peer", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
     refusals_add(&peers->refusals, peer_id, members, count);
-    bool was_removed = peers->core->removed_index != 0 || peers->core->reported_removed_index != 0;
-    if (!peers->core->is_abandoned && !was_removed && !fence_is_set(&peers->fence) &&
+    bool was_removed = core_may_be_removed(peers->core);
+    if (!core_is_abandoned(peers->core) && !was_removed && !fence_is_set(&peers->fence) &&
         !refusals_majority_remains(&peers->refusals, members, count)) {
         log_fatal("refused", reason);
     }
@@ -141,7 +141,7 @@ static void on_reminded(void *context, uint64_t peer_id, const struct peer_mark 
 {
     struct core *core = ((struct peers *)context)->core;
     struct error error;
-    if (!core->is_abandoned) {
+    if (!core_is_abandoned(core)) {
         node_must("replication",
                   log_tail_check_peer_mark(core, peer_id, mark->sequence, mark->term, &error),
                   &error);
@@ -172,9 +172,9 @@ static struct ancestry on_recall_ancestry(void *context)
 {
     _Static_assert(TIMELINE_ANCESTORS <= ANCESTRY_CLUSTERS, "a hello has all ancestors");
     const struct core *core = ((const struct peers *)context)->core;
-    const struct ledger_timeline *timeline = &core->applier.timeline;
+    const struct ledger_timeline *timeline = core_timeline(core);
     struct ancestry ancestry = {0};
-    if (timeline->id == core->cluster_id && timeline->purpose == TIMELINE_SERVICE &&
+    if (timeline->id == core_cluster_id(core) && timeline->purpose == TIMELINE_SERVICE &&
         timeline->ancestor_count > 0) {
         ancestry.recovered_ms = timeline->ancestors[0].left_ms;
         for (; ancestry.count < timeline->ancestor_count; ancestry.count++) {
@@ -205,7 +205,7 @@ static void on_met_successor(void *context, uint64_t member_id,
 {
     struct peers *peers = context;
     const struct fence_sighting sighting = sighting_of(peers, node);
-    int64_t wall_ms = peers->core->env.wall_ms(peers->core->env.context);
+    int64_t wall_ms = core_wall_ms(peers->core);
     bool is_replacement = node->replaces_predecessor && node->claimed_ms <= wall_ms &&
                           core_has_joined(peers->core, member_id);
     fence_saw_successor(&peers->fence, &sighting, is_replacement, wall_ms);
@@ -221,24 +221,25 @@ bool peers_lift_fence(struct peers *peers)
 
 bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
 {
-    if (!fence_open(&peers->fence, peers->core->directory, error) ||
+    if (!fence_open(&peers->fence, core_directory(peers->core), error) ||
         !peer_marks_open(&peers->marks, peers->core, error) ||
-        !page_keys_open(&peers->page_keys, peers->core->directory, peers->options->access, error)) {
+        !page_keys_open(&peers->page_keys, core_directory(peers->core), peers->options->access,
+                        error)) {
         return false;
     }
     const char *peer_address = peers->options->advertise_peer != NULL
                                    ? peers->options->advertise_peer
-                                   : peers->core->address;
+                                   : core_address(peers->core);
     certificates_set_peer_address(peers->certificates, peer_address);
     const struct transport_config transport = {
-        .cluster_id = peers->core->cluster_id,
-        .predecessor_id = data_directory_predecessor(peers->core->directory),
+        .cluster_id = core_cluster_id(peers->core),
+        .predecessor_id = data_directory_predecessor(core_directory(peers->core)),
         .replaces_predecessor = peers->fence.is_replacement,
         .is_fenced = fence_is_set(&peers->fence),
         .node_id = peers->options->id,
-        .incarnation = data_directory_incarnation(peers->core->directory),
+        .incarnation = data_directory_incarnation(core_directory(peers->core)),
         .listen_address = peers->options->peer_address != NULL ? peers->options->peer_address
-                                                               : peers->core->address,
+                                                               : core_address(peers->core),
         .client_address = peers->options->advertise_client,
         .peer_address = peer_address,
         .page_key = peers->page_keys.own,
@@ -282,12 +283,12 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
 void peers_sync_leader(struct peers *peers)
 {
     const char *address = NULL;
-    uint64_t leader_id = peers->core->leader_id;
-    if (leader_id != 0 && leader_id != peers->options->id && peers->core->removed_index == 0) {
+    uint64_t leader_id = core_leader_id(peers->core);
+    if (leader_id != 0 && leader_id != peers->options->id && core_removed_index(peers->core) == 0) {
         address = transport_client_address(peers->transport, leader_id);
     }
     char identity[GUARD_IDENTITY_BYTES];
-    cluster_guard_format_identity(identity, peers->core->cluster_id,
+    cluster_guard_format_identity(identity, core_cluster_id(peers->core),
                                   transport_incarnation(peers->transport, leader_id));
     forwarder_set_leader(peers->forwarder, leader_id, address, identity);
 }
@@ -299,24 +300,25 @@ void peers_log_leader_change(struct peers *peers)
     uint64_t now_ms = core_now_ms(core);
     /* No leader is known. Date the loss from the old leader's last message, unless the loss is
      * already recorded. */
-    if (core->leader_id == 0) {
+    if (core_leader_id(core) == 0) {
         uint64_t silent_ms = 0; /* stays 0 if this node was the leader */
         if (last_leader->leader_id != 0 && last_leader->lost_ms == 0) {
-            (void)contacts_age_ms(&core->contacts, last_leader->leader_id, now_ms, &silent_ms);
+            (void)contacts_age_ms(core_contacts(core), last_leader->leader_id, now_ms, &silent_ms);
             last_leader->lost_ms = now_ms - silent_ms;
         }
         return;
     }
     /* Log a failover only if the leader or the term has changed. Both can be unchanged after a
      * failed leadership transfer or a brief loss of contact. */
-    bool has_changed = last_leader->leader_id != core->leader_id || last_leader->term != core->term;
+    bool has_changed =
+        last_leader->leader_id != core_leader_id(core) || last_leader->term != core_term(core);
     if (last_leader->leader_id != 0 && has_changed) {
         log_info("failover", LOG_NUMBER("from", last_leader->leader_id),
-                 LOG_NUMBER("to", core->leader_id), LOG_NUMBER("term", core->term),
+                 LOG_NUMBER("to", core_leader_id(core)), LOG_NUMBER("term", core_term(core)),
                  LOG_NUMBER("leaderless_ms",
                             last_leader->lost_ms != 0 ? now_ms - last_leader->lost_ms : 0));
     }
-    *last_leader = (struct last_leader){.leader_id = core->leader_id, .term = core->term};
+    *last_leader = (struct last_leader){.leader_id = core_leader_id(core), .term = core_term(core)};
 }
 
 void peers_compare_logs(struct peers *peers)
@@ -328,13 +330,13 @@ void peers_compare_logs(struct peers *peers)
     log_comparison_upkeep(&peers->logs, core, peers->transport);
     recovery_advise(&peers->logs, loss != NULL ? loss->number : 0, is_accepted, &advice);
     if (!is_accepted || advice.successor == NULL) {
-        replica_vote_only_for(core->replica, 0, 0);
+        replica_vote_only_for(core_replica(core), 0, 0);
     } else if (peers->logs.own.report.is_complete) {
         log_tail_apply_override(core);
         advice.text[0] = '\0';
     } else {
         const struct log_report *log = &advice.successor->report;
-        replica_vote_only_for(core->replica, log->last_index, log->last_term);
+        replica_vote_only_for(core_replica(core), log->last_index, log->last_term);
     }
     /* Without a majority, the node may only be cut off from a working cluster. `cluster status` can
      * tell, so the advice is left to it. */
@@ -349,7 +351,7 @@ void peers_compare_logs(struct peers *peers)
 
 static void log_removal(struct peers *peers)
 {
-    uint64_t index = peers->core->removed_index;
+    uint64_t index = core_removed_index(peers->core);
     if (index == peers->removed_index) {
         return;
     }
@@ -382,7 +384,7 @@ static void check_reachability(struct peers *peers, const struct replica_member 
         peers->unreached_ms = now_ms;
     } else if (!peers->is_unreached && now_ms - peers->unreached_ms >= UNREACHED_MS) {
         peers->is_unreached = true;
-        log_error("unreached", LOG_TEXT("listed", peers->core->address),
+        log_error("unreached", LOG_TEXT("listed", core_address(peers->core)),
                   LOG_TEXT("message",
                            "this node can connect to its peers, but they cannot connect to it. If "
                            "its host name has a new IP address, wait for their DNS caches to "
@@ -397,7 +399,7 @@ bool peers_is_cut_off(const struct peers *peers, struct error *why)
         return true;
     }
     if (peers->is_unreached) {
-        error_set(why, "the other nodes cannot reach this node at %s", peers->core->address);
+        error_set(why, "the other nodes cannot reach this node at %s", core_address(peers->core));
     }
     return peers->is_unreached;
 }
@@ -409,15 +411,15 @@ bool peers_describe_non_member(const struct peers *peers, char *text, size_t siz
         snprintf(text, size, "%s; nothing was executed, try another node", why.text);
         return true;
     }
-    if (peers->core->removed_index != 0) {
+    if (core_removed_index(peers->core) != 0) {
         snprintf(text, size,
                  "this node was removed from the cluster at log index %" PRIu64
                  "; nothing was executed, use a current member",
-                 peers->core->removed_index);
+                 core_removed_index(peers->core));
         return true;
     }
     /* Index 0 means that this node has not received any membership yet. */
-    if (replica_members_index(peers->core->replica) == 0) {
+    if (replica_members_index(core_replica(peers->core)) == 0) {
         snprintf(text, size,
                  "this node is waiting to be added to its cluster (`holdfast cluster add`); "
                  "nothing was executed, use a current member");
@@ -430,7 +432,7 @@ void peers_refuse_call(const struct peers *peers, struct rpc_call *call, const c
 {
     const char *address = forwarder_leader(peers->forwarder);
     char reason_text[256];
-    if (peers->core->is_abandoned) {
+    if (core_is_abandoned(peers->core)) {
         rpc_call_fail(call, RPC_UNAVAILABLE, "%sthis node is stopping; nothing was executed",
                       prefix);
     } else if (peers_describe_non_member(peers, reason_text, sizeof reason_text)) {
@@ -455,8 +457,8 @@ void peers_refuse_call(const struct peers *peers, struct rpc_call *call, const c
 void peers_sync_members(struct peers *peers)
 {
     struct replica_member members[LIMIT_NODES];
-    const struct replica *replica = peers->core->replica;
-    bool was_removed = peers->core->removed_index != 0;
+    const struct replica *replica = core_replica(peers->core);
+    bool was_removed = core_removed_index(peers->core) != 0;
     const struct synced_membership now = {
         .version = replica_members_version(replica),
         .committed_index = replica_committed_members_index(replica),
@@ -467,8 +469,8 @@ void peers_sync_members(struct peers *peers)
     if (transport_replaces_predecessor(peers->transport)) {
         fence_learn_replacement(&peers->fence);
     }
-    transport_announce_mark(peers->transport, peers->core->log_tail.stored_sequence,
-                            peers->core->term);
+    transport_announce_mark(peers->transport, core_log_tail(peers->core)->stored_sequence,
+                            core_term(peers->core));
     peer_marks_upkeep(&peers->marks);
     log_removal(peers);
     size_t member_count = replica_members(replica, members, LIMIT_NODES);

@@ -18,7 +18,7 @@
 
 static uint64_t timeout_ms(const struct port_probes *probes)
 {
-    return replica_stall_timeout_ms(probes->peers->core->replica);
+    return replica_stall_timeout_ms(core_replica(probes->peers->core));
 }
 
 static void on_client_closed(void *context)
@@ -89,13 +89,13 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
 static void ask_if_due(struct port_probe *probe, uint64_t now_ms)
 {
     const struct peers *peers = probe->owner->peers;
-    uint64_t term = peers->core->leader_id == probe->id ? peers->core->term : 0;
+    uint64_t term = core_leader_id(peers->core) == probe->id ? core_term(peers->core) : 0;
     if (probe->is_pending ||
         (now_ms - probe->asked_ms < INTERVAL_MS && term == probe->asked_term)) {
         return;
     }
     char identity[GUARD_IDENTITY_BYTES];
-    cluster_guard_format_identity(identity, peers->core->cluster_id,
+    cluster_guard_format_identity(identity, core_cluster_id(peers->core),
                                   transport_incarnation(peers->transport, probe->id));
     const struct rpc_metadata metadata[] = {{RPC_EXPECT, identity},
                                             {"holdfast-health-service", "commands"}};
@@ -129,7 +129,7 @@ static void check_timeouts(struct port_probe *probe, uint64_t now_ms)
 /* Returns the address to probe, or NULL if the member is not probed. */
 static const char *address_of(const struct peers *peers, const struct replica_member *member)
 {
-    bool is_wanted = member->role == REPLICA_VOTER || member->id == peers->core->leader_id;
+    bool is_wanted = member->role == REPLICA_VOTER || member->id == core_leader_id(peers->core);
     return is_wanted && transport_is_connected(peers->transport, member->id)
                ? transport_client_address(peers->transport, member->id)
                : NULL;
@@ -141,21 +141,21 @@ static bool must_reconnect(struct port_probes *probes, const struct port_probe *
 {
     const struct core *core = probes->peers->core;
     uint64_t failures = forwarder_connect_failures(probes->peers->forwarder);
-    if (probe->id != core->leader_id || probe->result != REACHABLE) {
+    if (probe->id != core_leader_id(core) || probe->result != REACHABLE) {
         return false;
     }
     bool has_failed = failures != probes->seen_connect_failures;
     probes->seen_connect_failures = failures;
-    return has_failed || probe->asked_term != core->term;
+    return has_failed || probe->asked_term != core_term(core);
 }
 
 void port_probes_upkeep(struct port_probes *probes)
 {
     struct core *core = probes->peers->core;
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(core), members, LIMIT_NODES);
     uint64_t now_ms = uv_now(probes->loop);
-    struct peer_probes *results = &core->fitness.probes;
+    struct peer_probes *results = fitness_probes(core);
     results->count = 0;
     /* Slot i belongs to member i. A membership change may therefore restart some probes. */
     for (size_t i = 0; i < LIMIT_NODES; i++) {
@@ -185,8 +185,8 @@ bool port_probes_leader_serves(const struct port_probes *probes)
     const struct core *core = probes->peers->core;
     for (size_t i = 0; i < LIMIT_NODES; i++) {
         const struct port_probe *probe = &probes->items[i];
-        if (probe->client != NULL && probe->id == core->leader_id) {
-            return probe->serving_term == core->term;
+        if (probe->client != NULL && probe->id == core_leader_id(core)) {
+            return probe->serving_term == core_term(core);
         }
     }
     return false;

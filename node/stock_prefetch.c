@@ -35,7 +35,7 @@ static void add_key(void *db, struct bytes key)
 bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
                            const struct entry *entry)
 {
-    struct state_db *db = core->applier.state.state; /* node_env.c always opens a state_db */
+    struct state_db *db = core_state_store(core)->state; /* node_env.c always opens a state_db */
     struct error error;
     if (prefetch->running > 0) {
         return true;
@@ -52,7 +52,7 @@ bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
     /* Sorted keys are read at once. If that is slow, the remaining ones go to the pool too. */
     struct state_attempt attempt = {0};
     state_db_set_attempt(db, &attempt);
-    ledger_visit_named_stock(core->applier.ledger, entry->data, add_key, db);
+    ledger_visit_named_stock(core_ledger(core), entry->data, add_key, db);
     state_db_set_attempt(db, NULL);
     size_t parts = state_db_prefetch_begin(db, STATE_BATCH_ENTRY);
     for (size_t i = 0; i < parts; i++) {

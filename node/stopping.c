@@ -23,13 +23,13 @@ static void transfer_leadership(struct stopping *stopping, struct core *core)
     struct error why;
     struct error error;
     bool accepted;
-    replica_status_get(core->replica, &status);
+    replica_status_get(core_replica(core), &status);
     if (status.transferring_to == 0) {
         /* Passing 0 lets the core choose the target. If the core refuses the transfer,
          * transferring_to stays 0. */
         node_must("replication", core_transfer_leadership(core, 0, &accepted, &why, &error),
                   &error);
-        replica_status_get(core->replica, &status);
+        replica_status_get(core_replica(core), &status);
     }
     if (status.transferring_to != 0 && status.transferring_to != stopping->to) {
         log_info("handing-over", LOG_NUMBER("to", status.transferring_to),
@@ -41,10 +41,10 @@ static void transfer_leadership(struct stopping *stopping, struct core *core)
 static size_t other_voters(const struct core *core)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(core), members, LIMIT_NODES);
     size_t voters = 0;
     for (size_t i = 0; i < count; i++) {
-        if (members[i].role == REPLICA_VOTER && members[i].id != core->config.id) {
+        if (members[i].role == REPLICA_VOTER && members[i].id != core_node_id(core)) {
             voters++;
         }
     }
@@ -57,8 +57,8 @@ bool stopping_begin(struct stopping *stopping, struct core *core)
         return false;
     }
     stopping->state = STOPPING_TRANSFERRING;
-    stopping->until_ms =
-        core_now_ms(core) + (uint64_t)STOPPING_TRANSFER_TIMEOUTS * core->config.election_timeout_ms;
+    stopping->until_ms = core_now_ms(core) + (uint64_t)STOPPING_TRANSFER_TIMEOUTS *
+                                                 core_config(core)->election_timeout_ms;
     transfer_leadership(stopping, core);
     return true;
 }
@@ -75,7 +75,7 @@ bool stopping_poll(struct stopping *stopping, struct core *core)
         transfer_leadership(stopping, core);
         return false;
     }
-    return core->leader_id != 0; /* done once the new leader is known */
+    return core_leader_id(core) != 0; /* done once the new leader is known */
 }
 
 void stopping_transfer_while_draining(struct stopping *stopping, struct core *core)

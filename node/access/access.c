@@ -229,7 +229,7 @@ static bool has_recent_users(const struct access *access)
     const struct core *core = access->core;
     uint64_t age_ms;
     return (core_leads(core) ? core_can_serve(core) : core_knows_leader(core)) &&
-           core_state_age(core, &age_ms) && age_ms < core->config.election_timeout_ms;
+           core_state_age(core, &age_ms) && age_ms < core_config(core)->election_timeout_ms;
 }
 
 /* Authenticates a credential and checks it against `requirement`. On a refusal, returns false and
@@ -469,7 +469,7 @@ bool access_begin_commands(struct access *access, struct rpc_call *call,
     }
     if (scope->caller != NULL) {
         scope->ledger = node_readable_ledger(access->core);
-        scope->ledger_version = access->core->applier.facts.version;
+        scope->ledger_version = core_ledger_version(access->core);
         scope->claims = (struct claims){.table = &access->claims, .caller = rpc_call_caller(call)};
     }
     return true;

@@ -13,7 +13,7 @@ static const struct core *core_of(const void *context)
 /* Returns the log index of the last entry that changed users or permissions. */
 static uint64_t changes(void *context)
 {
-    return core_of(context)->applier.facts.users_changed;
+    return core_facts(core_of(context))->users_changed;
 }
 
 static bool is_busy(void *context)
@@ -74,7 +74,7 @@ static int64_t token_lifetime_ms(const struct core *core, int64_t expires_ms)
     int64_t now_ms = core_ledger_now_ms(core);
     /* If no leader has announced the time yet, use that of the last applied entry. */
     if (now_ms == 0) {
-        now_ms = core->applier.facts.time_ms;
+        now_ms = core_facts(core)->time_ms;
     }
     return expires_ms - now_ms;
 }

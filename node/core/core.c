@@ -17,7 +17,7 @@
  * core_checked(core, ok, error) returns `ok`, or false if a fatal error has been recorded.
  * PLANTED(...) selects a deliberate bug for tests, and is always false in a normal build.
  */
-#include "core.h"
+#include "core_private.h"
 
 #include "base/planted.h"
 #include "core/membership/members.h"

@@ -28,24 +28,18 @@
 #ifndef NODE_CORE_CORE_H
 #define NODE_CORE_CORE_H
 
-#include <stdatomic.h>
-
 #include "applier.h"
 #include "core/membership/contacts.h"
-#include "core/membership/registrations.h"
 #include "core/repair/damage.h"
 #include "core/repair/digest_audit.h"
 #include "core/repair/log_tail.h"
-#include "core/repair/repair.h"
 #include "core/snapshot/backups.h"
 #include "core/snapshot/fetching.h"
 #include "core/snapshot/log_holds.h"
 #include "core/snapshot/snapshots.h"
-#include "core/time/clock_steps.h"
-#include "core/time/ledger_clock.h"
 #include "digests.h"
 #include "disk_watch.h"
-#include "leadership.h"
+#include "fitness.h"
 #include "proposer.h"
 #include "raft/replica.h"
 #include "reads.h"
@@ -104,7 +98,7 @@ struct core_env {
      * run at once. Returns false if the job cannot be started. */
     bool (*run_in_pool)(void *context, struct pool_work *work, struct error *error);
 
-    /* Called when core->state, core->term or core->leader_id has changed, before any proposal fails
+    /* Called when core_role, core_term or core_leader_id has changed, before any proposal fails
      * because of the change. Must not call into the core. */
     void (*role_changed)(void *context);
 
@@ -163,97 +157,18 @@ struct core_config {
 
     uint64_t accepted_loss_term; /* value of --accept-log-loss, or 0 */
     /* For a recovery: core_open succeeds even if the log is damaged, missing or behind the state.
-     * core->log is then NULL, and the core cannot be started. */
+     * core_log then returns NULL, and the core cannot be started. */
     bool opens_without_log;
 
     uint16_t ledger_version_known; /* 0 means LEDGER_VERSION; upgrade tests set other values */
 };
 
-/* The incarnation that a peer announced in its hello message. An incarnation is a random number
- * that identifies a node's data directory. The cluster registers each member's incarnation in
- * the replicated state. */
-struct known_incarnation {
-    uint64_t id; /* 0 if the slot is free */
-    uint64_t incarnation;
-    bool is_registered; /* it matches the state's registration, so no more checks are needed */
-    bool is_refused;    /* it differs from the registration, and a warning was logged */
-};
+/* Its members are in core_private.h, which only node/core and the tests include. */
+struct core;
 
-/* State of a leader's automatic raise of the ledger version (upgrade.h). */
-struct auto_raise {
-    uint64_t term;     /* term in which this node leads */
-    uint64_t since_ms; /* monotonic time of the first check in `term` */
-    unsigned version;  /* version proposed and not yet applied, or 0 */
-    /* An older release created one of the data directories, so only an operator may raise the
-     * version. */
-    bool needs_operator;
-};
-
-struct core {
-    struct core_config config;
-    struct core_env env;
-    uint64_t cluster_id;
-    char address[LIMIT_ADDRESS_BYTES + 1]; /* this node's peer address */
-
-    struct data_directory *directory;
-    struct log_store *log;
-    struct applier applier; /* ledger and state */
-    struct replica *replica;
-    struct proposer *proposer;
-    struct reads *reads;
-    struct snapshots *snapshots;
-    struct backups *backups;
-    struct log_holds log_holds;
-    struct fetching *fetching;
-    struct disk_watch *disk_watch;
-    struct digests *digests;
-    uint64_t state_generation; /* manifest generation of the state that `digests` tracks */
-    struct damages damages;
-    struct digest_audits digest_audits;
-    struct repair repair;
-    struct log_tail_watch log_tail;
-    struct ledger_clock clock;
-    struct clock_steps clock_steps;
-    /* The total by which ledger time has been set back. As the leader, this node writes the value
-     * into its entries (see timekeeping.c). */
-    int64_t leader_rewound_ms;
-    bool began_term_without_time; /* this leader knew no ledger time when its term began */
-    struct wall_clocks wall_clocks;
-    bool clock_warned; /* a clock warning is active */
-    uint64_t clock_warned_ms;
-    struct contacts contacts; /* tracked for every peer, in any role */
-    struct fitness fitness;
-    struct leadership leadership;
-
-    enum replica_state state;
-    uint64_t term;
-    uint64_t leader_id;
-
-    struct registrations logged; /* registrations in the log that are not applied yet */
-    /* Ids of the nodes whose incarnation is registered, or was proposed in this term. */
-    uint64_t registered[LIMIT_PEERS_KNOWN];
-    size_t registered_count;
-    uint64_t registrations_postponed; /* registrations put off by a full proposal queue */
-    struct known_incarnation known[LIMIT_PEERS_KNOWN];
-    struct auto_raise auto_raise;
-
-    uint64_t reported_removed_index; /* index of this node's removal as reported by peers, or 0 */
-    /* This node was removed at or before this log index; 0 if it is not known to be removed.
-     * Updated by core_upkeep. */
-    uint64_t removed_index;
-
-    struct startup_load *found; /* log loaded by core_open, kept until core_start */
-    bool is_auditing;           /* an audit is running in the pool */
-    atomic_bool audits_stopped;
-    struct audit *waiting_audit; /* audit waiting for its log index, or NULL */
-    struct view_read *view_reads[VIEW_KINDS][LIMIT_VIEW_READS]; /* running view reads */
-    unsigned view_read_counts[VIEW_KINDS];
-    unsigned pool_jobs; /* jobs running in the pool, including audits */
-    bool is_fenced;     /* see core_set_fenced */
-    bool is_abandoned;
-    bool failed; /* core_fail has stored a fatal error in `failure` */
-    struct error failure;
-};
+struct core *core_new(void);
+/* The core must be closed, or never have been opened. */
+void core_free(struct core *core);
 
 /* Initializes `core` and opens the data on disk. The steps are ordered so that a node that refuses
  * to start has changed nothing. On failure, everything is closed again. */
@@ -382,32 +297,76 @@ bool core_read(struct core *core, struct state_read *read);
  * `members`, which must hold LIMIT_NODES elements. */
 struct contacts_view core_contacts_view(const struct core *core, struct replica_member *members);
 
-/* ---- internal to node/core ---- */
+/* ---- time and jobs ---- */
 
 uint64_t core_now_ms(const struct core *core);
 /* Returns the approximate ledger time, or 0 if no leader has announced it yet. */
 int64_t core_ledger_now_ms(const struct core *core);
 /* Returns true if the core has neither failed nor been abandoned. */
 bool core_is_working(const struct core *core);
-/* Records a fatal error in code that cannot return one. The next event function returns it. Only
- * the first error is kept. */
-void core_fail(struct core *core, const struct error *error);
-/* Returns `ok`, unless core_fail has recorded an error. In that case, returns false with that
- * error. */
-bool core_checked(struct core *core, bool ok, struct error *error);
 /* Starts a job in the thread pool and counts it, so that the core is not closed while it runs. The
  * job's `done` callback must call core_work_ended as its last action. */
 bool core_work_start(struct core *core, struct pool_work *work, struct error *error);
 void core_work_ended(struct core *core);
-/* Converts a snapshot descriptor from the replica's format to the manifest's. */
-void core_snapshot_of(const struct replica_snapshot *from, struct snapshot *to);
-/* Resets digest tracking for a new state: discards the recorded digests and loads the state's
- * lineage. */
-void core_begin_digests(struct core *core);
-/* Stops applying, reading and proposing until the state is replaced. Safe to call from
- * callbacks, because it does not itself fail the pending proposals and reads. */
-void core_halt(struct core *core);
-/* Fails all pending proposals and reads. Called at the end of each iteration while halted. */
-void core_fail_pending(struct core *core);
+
+/* ---- status ---- */
+
+const struct core_config *core_config(const struct core *core);
+uint64_t core_node_id(const struct core *core);
+uint64_t core_cluster_id(const struct core *core);
+/* Returns this node's peer address. */
+const char *core_address(const struct core *core);
+enum replica_state core_role(const struct core *core);
+uint64_t core_term(const struct core *core);
+uint64_t core_leader_id(const struct core *core);
+/* Returns how often this node has resigned as the leader, or stepped down for its state. */
+uint64_t core_step_downs(const struct core *core);
+/* Returns a log index at or before which this node was removed, or 0. Updated by core_upkeep. */
+uint64_t core_removed_index(const struct core *core);
+/* Also returns true for a removal that a peer has reported since the last core_upkeep. */
+bool core_may_be_removed(const struct core *core);
+bool core_is_fenced(const struct core *core);
+bool core_is_abandoned(const struct core *core);
+bool core_has_jobs(const struct core *core);
+/* Returns the fatal error that the next event function will return, or NULL. */
+const struct error *core_failure(const struct core *core);
+/* Returns true if the leader may not raise the ledger version by itself. */
+bool core_raise_needs_operator(const struct core *core);
+int64_t core_wall_ms(const struct core *core);
+const struct contacts *core_contacts(const struct core *core);
+const struct damages *core_damages(const struct core *core);
+const struct digest_audits *core_digest_audits(const struct core *core);
+const struct log_tail_watch *core_log_tail(const struct core *core);
+/* Returns what core_open has loaded. Valid until core_start. */
+const struct startup_load *core_startup_load(const struct core *core);
+
+/* ---- the applied state (applier.h) ---- */
+
+const struct applier *core_applier(const struct core *core);
+const struct ledger_facts *core_facts(const struct core *core);
+unsigned core_ledger_version(const struct core *core);
+const struct ledger_timeline *core_timeline(const struct core *core);
+/* Returns a number that changes when the state is replaced. */
+uint64_t core_state_generation(const struct core *core);
+/* These two must not be used while applier_is_busy returns true. */
+struct ledger *core_ledger(const struct core *core);
+const struct state_store *core_state_store(const struct core *core);
+/* These call the functions of the same name in applier.h. */
+struct ledger *core_readable_ledger(struct core *core, struct error *error);
+void core_begin_attempt(struct core *core, struct state_attempt *attempt);
+bool core_end_attempt(struct core *core, const struct state_attempt *attempt);
+
+/* ---- parts with interfaces of their own ---- */
+
+struct data_directory *core_directory(const struct core *core);
+struct log_store *core_log(const struct core *core);
+struct replica *core_replica(const struct core *core);
+struct proposer *core_proposer(const struct core *core);
+struct reads *core_reads(const struct core *core);
+struct snapshots *core_snapshots(const struct core *core);
+struct backups *core_backups(const struct core *core);
+struct fetching *core_fetching(const struct core *core);
+struct disk_watch *core_disk_watch(const struct core *core);
+struct digests *core_digests(const struct core *core);
 
 #endif

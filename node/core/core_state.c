@@ -6,7 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "core.h"
+#include "core_private.h"
 
 uint64_t core_now_ms(const struct core *core)
 {

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 
 #include "base/planted.h"
-#include "core.h"
+#include "core_private.h"
 
 #define MIB (UINT64_C(1) << 20)
 /* Half of the default reserve. */

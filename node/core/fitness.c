@@ -4,7 +4,7 @@
 #include <inttypes.h>
 
 #include "base/planted.h"
-#include "core.h"
+#include "core_private.h"
 
 /* Long enough for a member to apply a committed entry and to report that. */
 #define COMMIT_SAMPLE_MS (UINT64_C(2) * FITNESS_REPORT_MS)
@@ -60,6 +60,16 @@ void fitness_receive(struct core *core, uint64_t peer_id, const struct peer_fitn
         fitness->last_step_down =
             (struct step_down){(enum step_down_reason)report->step_down_reason, peer_id, at_ms};
     }
+}
+
+struct peer_probes *fitness_probes(struct core *core)
+{
+    return &core->fitness.probes;
+}
+
+const struct step_down *fitness_last_step_down(const struct core *core)
+{
+    return &core->fitness.last_step_down;
 }
 
 const struct peer_fitness *fitness_of(const struct core *core, uint64_t id)

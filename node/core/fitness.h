@@ -58,6 +58,9 @@ struct fitness {
 void fitness_receive(struct core *core, uint64_t peer_id, const struct peer_fitness *report);
 /* Detects a stalled state, updates the replica, and sends the reports that are due. */
 void fitness_upkeep(struct core *core);
+/* The core's owner stores the results of its probes here. */
+struct peer_probes *fitness_probes(struct core *core);
+const struct step_down *fitness_last_step_down(const struct core *core);
 
 /* Returns how long the state has applied nothing, or 0 unless it is stalled. */
 uint64_t fitness_state_stalled_ms(const struct core *core);

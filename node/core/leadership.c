@@ -4,7 +4,7 @@
 #include <inttypes.h>
 
 #include "base/planted.h"
-#include "core.h"
+#include "core_private.h"
 
 /* The client port must be unreachable for this many stall timeouts. If all ports close or open at
  * once, the probes notice that up to a probe's timeout and two intervals apart. */

@@ -3,6 +3,7 @@ node_core_sources = files(
   'applier.c',
   'core.c',
   'core_state.c',
+  'core_view.c',
   'digests.c',
   'disk_watch.c',
   'fitness.c',

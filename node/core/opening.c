@@ -4,10 +4,11 @@
  * A failure to open is reported as a one-line message. Closing fails if a disk error has occurred
  * since the last event-loop iteration, or if the state cannot be flushed.
  */
-#include "core.h"
+#include "core_private.h"
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "base/planted.h"
 #include "core/membership/incarnations.h"
@@ -80,6 +81,17 @@ bool core_configured_cluster_id(const struct core_config *config, uint64_t *clus
                                 "--initial-cluster gives cluster id %016" PRIx64
                                 ", but --cluster-id is %016" PRIx64 ": correct one of them",
                                 *cluster_id, config->cluster_id));
+}
+
+struct core *core_new(void)
+{
+    return memory_zalloc(sizeof(struct core));
+}
+
+void core_free(struct core *core)
+{
+    assert(core->directory == NULL);
+    free(core);
 }
 
 bool core_open(struct core *core, const struct core_config *config, const struct core_env *env,

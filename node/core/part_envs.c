@@ -8,6 +8,7 @@
 
 #include "base/planted.h"
 #include "core/time/timekeeping.h"
+#include "core_private.h"
 #include "state_audit.h"
 
 /* ---- callbacks for the digests ---- */

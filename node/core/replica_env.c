@@ -18,6 +18,7 @@
 #include "core/membership/members.h"
 #include "core/repair/discarded.h"
 #include "core/time/timekeeping.h"
+#include "core_private.h"
 
 #define MAX_READ_RECORDS 1024
 

@@ -8,7 +8,7 @@
  * that index has already passed, is skipped by a snapshot, or is not reached in time. It also fails
  * if the pool refuses the job or the view cannot be read.
  */
-#include "core.h"
+#include "core_private.h"
 
 #include <inttypes.h>
 
@@ -129,6 +129,16 @@ void audits_stop(struct core *core)
 {
     atomic_store(&core->audits_stopped, true);
     audit_abandon(core);
+}
+
+bool audits_are_stopped(const struct core *core)
+{
+    return atomic_load(&core->audits_stopped);
+}
+
+bool audit_is_waiting(const struct audit *audit)
+{
+    return audit->core != NULL && audit->core->waiting_audit == audit;
 }
 
 void audit_abandon(struct core *core)

@@ -48,11 +48,14 @@ struct audit {
  * is then not called. */
 bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why,
                  struct error *error);
+bool audit_is_waiting(const struct audit *audit);
 /* Ends the audit now if it is still waiting for its index. A running audit is not affected. */
 void audit_cancel(struct audit *audit);
 /* Stops auditing for shutdown. A waiting audit ends now, a running one ends soon without a result,
  * and new ones are refused. */
 void audits_stop(struct core *core);
+/* May be called from any thread. */
+bool audits_are_stopped(const struct core *core);
 
 /* ---- for the core ---- */
 

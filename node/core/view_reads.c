@@ -7,7 +7,7 @@
  */
 #include "view_reads.h"
 
-#include "core.h"
+#include "core_private.h"
 #include "ledger/read_only.h"
 
 static void read_run(struct pool_work *work)
@@ -67,6 +67,11 @@ static void read_run_done(struct pool_work *work)
     }
     read->ended(read);
     core_work_ended(core); /* may close the core */
+}
+
+unsigned view_reads_running(const struct core *core, enum view_kind kind)
+{
+    return core->view_read_counts[kind];
 }
 
 bool view_read_can_start(const struct core *core, enum view_kind kind)

@@ -32,6 +32,7 @@ struct view_read {
     void (*ended)(struct view_read *read);
 };
 
+unsigned view_reads_running(const struct core *core, enum view_kind kind);
 /* Returns false if too many reads of the kind are running, or the state is about to be replaced. */
 bool view_read_can_start(const struct core *core, enum view_kind kind);
 /* Initializes the other members and starts the read on the current state. Returns false if it

@@ -17,7 +17,7 @@
 static bool is_trusted(const struct core *core, uint64_t peer_id)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(core), members, LIMIT_NODES);
     bool is_member = false;
     for (size_t i = 0; i < count; i++) {
         is_member |= members[i].id == peer_id;
@@ -28,13 +28,14 @@ static bool is_trusted(const struct core *core, uint64_t peer_id)
 void rejection_received(struct core *core, uint64_t peer_id, const char *reason)
 {
     struct error error;
-    if (core->is_abandoned || !is_trusted(core, peer_id)) {
+    if (core_is_abandoned(core) || !is_trusted(core, peer_id)) {
         return;
     }
     log_error("refused-by-peer", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
-    node_must("refused",
-              data_directory_store_note(core->directory, NOTE, bytes_of_string(reason), &error),
-              &error);
+    node_must(
+        "refused",
+        data_directory_store_note(core_directory(core), NOTE, bytes_of_string(reason), &error),
+        &error);
     log_fatal("refused", reason);
 }
 
@@ -42,13 +43,13 @@ bool rejection_check(const struct core *core, struct error *error)
 {
     struct buffer reason = {0};
     bool found;
-    bool read = data_directory_load_note(core->directory, NOTE, &reason, &found, error);
+    bool read = data_directory_load_note(core_directory(core), NOTE, &reason, &found, error);
     if (read && found) {
         error_set(error,
                   "a member has rejected node %" PRIu64 " as wiped (see %s/" NOTE
                   "), so it must not vote. Start it with its original data directory, or empty "
                   "this one, start it with --join, and run: holdfast cluster replace %" PRIu64,
-                  core->config.id, core->config.data, core->config.id);
+                  core_node_id(core), core_config(core)->data, core_node_id(core));
     }
     buffer_free(&reason);
     return read && !found;

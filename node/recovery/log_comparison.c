@@ -16,7 +16,8 @@ static uint64_t fingerprint(const struct core *core, uint64_t index)
     struct buffer memory = {0};
     struct error unreadable;
     uint64_t value = 0;
-    if (index != 0 && log_store_read(core->log, index, 1, 1, &record, &memory, &unreadable) == 1) {
+    if (index != 0 &&
+        log_store_read(core_log(core), index, 1, 1, &record, &memory, &unreadable) == 1) {
         value = record.term << 32 | crc32c(0, record.data.data, record.data.len);
     }
     buffer_free(&memory);
@@ -72,12 +73,12 @@ static void update_members(struct log_comparison *comparison, const struct core 
                            const struct transport *transport, bool has_log_changed)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(core->replica, members, LIMIT_NODES);
-    comparison->own = (struct compared_log){.id = core->config.id, .is_reachable = true};
+    size_t count = replica_members(core_replica(core), members, LIMIT_NODES);
+    comparison->own = (struct compared_log){.id = core_node_id(core), .is_reachable = true};
     comparison->other_count = 0;
     for (size_t i = 0; i < count; i++) {
         uint64_t id = members[i].id;
-        if (id == core->config.id) {
+        if (id == core_node_id(core)) {
             comparison->own.is_voter = members[i].role == REPLICA_VOTER;
             continue;
         }
@@ -118,7 +119,7 @@ static bool count_commands(struct command_count *count, const struct core *core,
         *count = command_count_of(first_index, last_index);
     }
     struct error unreadable; /* the advice says "unknown", and the node must stay up to give it */
-    (void)command_count_step(count, core->log, &unreadable);
+    (void)command_count_step(count, core_log(core), &unreadable);
     if (command_count_is_complete(count)) {
         *commands = count->commands;
     }
@@ -195,8 +196,8 @@ static void send_report(const struct log_report *own, struct compared_log *other
 static uint64_t last_term(const struct core *core)
 {
     struct replica_status status;
-    replica_status_get(core->replica, &status);
-    uint64_t term = log_store_end(core->log).term;
+    replica_status_get(core_replica(core), &status);
+    uint64_t term = log_store_end(core_log(core)).term;
     return term != 0 ? term : status.snapshot_term;
 }
 
@@ -204,19 +205,21 @@ void log_comparison_upkeep(struct log_comparison *comparison, const struct core 
                            struct transport *transport)
 {
     struct log_report own = {
-        .first_index = log_store_first_index(core->log),
-        .last_index = log_store_last_index(core->log),
+        .first_index = log_store_first_index(core_log(core)),
+        .last_index = log_store_last_index(core_log(core)),
         .last_term = last_term(core),
-        .has_loss = damage_find(core, DAMAGE_LOG_TAIL) != NULL || core->log_tail.has_possible_loss,
+        .has_loss =
+            damage_find(core, DAMAGE_LOG_TAIL) != NULL || core_log_tail(core)->has_possible_loss,
     };
     update_members(comparison, core, transport, !has_same_extent(&own, &comparison->own.report));
-    bool needs_leader = !core_leads(core) && !core_has_leader_contact(core) && !core->is_fenced &&
-                        core->removed_index == 0 && own.last_index != 0;
+    bool needs_leader = !core_leads(core) && !core_has_leader_contact(core) &&
+                        !core_is_fenced(core) && core_removed_index(core) == 0 &&
+                        own.last_index != 0;
     if (!needs_leader || comparison->led_ms == 0) {
         comparison->led_ms = core_now_ms(core);
     }
     /* Reading a stalled disk could block the event loop. */
-    bool can_read = replica_stalled_ms(core->replica) == 0;
+    bool can_read = replica_stalled_ms(core_replica(core)) == 0;
     own.is_leaderless =
         needs_leader && can_read &&
         (comparison->other_count == 0 || core_now_ms(core) - comparison->led_ms >= LEADERLESS_MS);

@@ -30,7 +30,7 @@ static size_t find_slot(const struct peer_marks *marks, uint64_t id)
 static bool is_member(const struct core *core, uint64_t id)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(core), members, LIMIT_NODES);
     for (size_t i = 0; i < count; i++) {
         if (members[i].id == id) {
             return true;
@@ -83,7 +83,8 @@ bool peer_marks_open(struct peer_marks *marks, struct core *core, struct error *
     struct buffer note = {0};
     bool is_found;
     *marks = (struct peer_marks){.core = core};
-    bool loaded = data_directory_load_note(core->directory, NOTE_NAME, &note, &is_found, error);
+    bool loaded =
+        data_directory_load_note(core_directory(core), NOTE_NAME, &note, &is_found, error);
     struct reader in = reader_of(note.len > 0 ? buffer_bytes(&note) : BYTES_LITERAL(""));
     bool is_readable = loaded && is_found && read_u32(&in) == FORMAT;
     /* The file does not store the number of peers. The loop ends when a read runs past the end of
@@ -121,7 +122,7 @@ static void encode(struct peer_marks *marks)
 static void store(struct pool_work *work)
 {
     struct peer_marks *marks = (struct peer_marks *)work;
-    marks->ok = data_directory_store_note(marks->core->directory, NOTE_NAME,
+    marks->ok = data_directory_store_note(core_directory(marks->core), NOTE_NAME,
                                           buffer_bytes(&marks->note), &marks->error);
 }
 

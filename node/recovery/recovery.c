@@ -44,7 +44,7 @@
 
 struct recovery {
     const struct node_options *options;
-    struct core old;
+    struct core *old;
     uint64_t last_index;
     uint64_t last_term;
     uint64_t term; /* the node's current Raft term */
@@ -91,24 +91,24 @@ static bool open_old(struct recovery *recovery, struct error *error)
         .opens_without_log = true,
     };
     if (!survivor_check_files(&recovery->check, config.data, config.id, error) ||
-        !core_open(&recovery->old, &config, &env, error)) {
+        !core_open(recovery->old, &config, &env, error)) {
         return false;
     }
-    const struct startup_load *found = recovery->old.found;
-    if (core_is_halted(&recovery->old)) {
+    const struct startup_load *found = core_startup_load(recovery->old);
+    if (core_is_halted(recovery->old)) {
         *error = found->state_error;
         return false;
     }
     member_list_decode(startup_load_members(found), &recovery->members);
-    recovery->term = data_directory_term(recovery->old.directory);
-    if (recovery->old.log != NULL) {
-        recovery->last_index = log_store_last_index(recovery->old.log);
+    recovery->term = data_directory_term(core_directory(recovery->old));
+    if (core_log(recovery->old) != NULL) {
+        recovery->last_index = log_store_last_index(core_log(recovery->old));
         /* The term of the last entry that was loaded from the log, or else of the snapshot. */
         recovery->last_term =
             found->count > 0 ? found->entries[found->count - 1]->term : found->snapshot.term;
     } else {
         /* The state does not record terms. The node's term is an upper bound. */
-        recovery->last_index = core_applied_index(&recovery->old);
+        recovery->last_index = core_applied_index(recovery->old);
         recovery->last_term = recovery->term;
         if (recovery->last_index == 0) {
             *error = found->log_error;
@@ -119,8 +119,8 @@ static bool open_old(struct recovery *recovery, struct error *error)
         return error_set(error, "%s has no log: the node never received data from its cluster",
                          recovery->options->data);
     }
-    return survivor_check_records(&recovery->check, &recovery->old, error) &&
-           standby_contact_load(recovery->old.directory, &recovery->contact, error);
+    return survivor_check_records(&recovery->check, recovery->old, error) &&
+           standby_contact_load(core_directory(recovery->old), &recovery->contact, error);
 }
 
 /* Prints when the node last had contact with the leader. Only a remote standby records this. The
@@ -143,12 +143,12 @@ static void describe_contact(const struct recovery *recovery)
 
 static void describe(const struct recovery *recovery)
 {
-    const struct core *old = &recovery->old;
+    const struct core *old = recovery->old;
     printf("node %" PRIu64 " of cluster %016" PRIx64 ", in %s\n"
            "  last log entry %" PRIu64 " of term %" PRIu64 ", applied index %" PRIu64
            ", peer address %s\n",
-           old->config.id, old->cluster_id, recovery->options->data, recovery->last_index,
-           recovery->last_term, core_applied_index(old), old->address);
+           core_node_id(old), core_cluster_id(old), recovery->options->data, recovery->last_index,
+           recovery->last_term, core_applied_index(old), core_address(old));
     describe_contact(recovery);
     survivor_check_print(&recovery->check, old);
     printf(
@@ -171,7 +171,7 @@ static void describe(const struct recovery *recovery)
  * the operator has mistaken the directory or the cluster. */
 static bool check_confirmed(const struct recovery *recovery, struct error *error)
 {
-    uint64_t cluster_id = recovery->old.cluster_id;
+    uint64_t cluster_id = core_cluster_id(recovery->old);
     uint64_t confirmed_id = recovery->options->confirmed_cluster_id;
     return confirmed_id == cluster_id ||
            error_set(error,
@@ -209,7 +209,7 @@ static void print_how_to_confirm(const struct recovery *recovery)
 {
     printf("no cluster was created. To create %s, confirm the id of the cluster to abandon:\n"
            "  --confirm-data-loss %016" PRIx64 "\n",
-           recovery->options->force_new_cluster, recovery->old.cluster_id);
+           recovery->options->force_new_cluster, core_cluster_id(recovery->old));
     if (fence_default_is_missing(recovery->options, &recovery->members)) {
         printf("This node is not listed as a voter, so also add --fence-predecessor on for a "
                "failover, or off for a drill.\n");
@@ -232,14 +232,15 @@ static bool open_new(struct recovery *recovery, struct error *error)
         .files = &file_system_posix,
         .path = recovery->options->force_new_cluster,
         .cluster_id = recovery->timeline.id,
-        .node_id = recovery->old.config.id,
-        .new_incarnation = data_directory_incarnation(recovery->old.directory),
+        .node_id = core_node_id(recovery->old),
+        .new_incarnation = data_directory_incarnation(core_directory(recovery->old)),
     };
-    const struct state_store *from = &recovery->old.applier.state;
+    const struct state_store *from = core_state_store(recovery->old);
     uint64_t applied_index;
     recovery->directory = data_directory_open(&options, error);
     if (recovery->directory == NULL ||
-        !data_directory_store_predecessor(recovery->directory, recovery->old.cluster_id, error) ||
+        !data_directory_store_predecessor(recovery->directory, core_cluster_id(recovery->old),
+                                          error) ||
         !fence_default_store(recovery->options, recovery->directory, error)) {
         return false;
     }
@@ -260,7 +261,7 @@ static bool apply_log(struct recovery *recovery, struct error *error)
     bool ok = true;
     while (ok && index < recovery->last_index) {
         struct buffer memory = {0};
-        size_t count = log_store_read(recovery->old.log, index + 1, READ_BATCH_RECORDS,
+        size_t count = log_store_read(core_log(recovery->old), index + 1, READ_BATCH_RECORDS,
                                       READ_BATCH_BYTES, records, &memory, error);
         ok = count > 0;
         for (size_t i = 0; ok && i < count; i++) {
@@ -290,7 +291,7 @@ static bool close_state(struct recovery *recovery, struct error *error)
 static const char *new_address(const struct recovery *recovery)
 {
     const char *moved_to = recovery->options->advertise_peer;
-    return moved_to != NULL ? moved_to : recovery->old.address;
+    return moved_to != NULL ? moved_to : core_address(recovery->old);
 }
 
 static bool write_manifest(struct recovery *recovery, struct error *error)
@@ -299,7 +300,8 @@ static bool write_manifest(struct recovery *recovery, struct error *error)
                                 .term = recovery->last_term};
     /* Sync the directory first, so that the state's directory entry is durable before the manifest
      * refers to it. */
-    return new_cluster_snapshot(recovery->old.config.id, new_address(recovery), &snapshot, error) &&
+    return new_cluster_snapshot(core_node_id(recovery->old), new_address(recovery), &snapshot,
+                                error) &&
            file_system_posix.sync_directory(file_system_posix.context,
                                             recovery->options->force_new_cluster, error) &&
            data_directory_store_hard_state(recovery->directory, recovery->term, 0, error) &&
@@ -308,8 +310,8 @@ static bool write_manifest(struct recovery *recovery, struct error *error)
 
 static bool recover(struct recovery *recovery, struct error *error)
 {
-    const struct ledger_ancestor predecessor = {recovery->old.cluster_id, recovery->last_index,
-                                                build_wall_ms()};
+    const struct ledger_ancestor predecessor = {core_cluster_id(recovery->old),
+                                                recovery->last_index, build_wall_ms()};
     recovery->timeline.predecessor_id = predecessor.id;
     return check_absent(recovery->options->force_new_cluster, error) &&
            fence_default_for_directory(recovery->options, &recovery->members, new_address(recovery),
@@ -339,18 +341,21 @@ static bool record_damage(struct recovery *recovery, struct error *error)
         .data = recovery->options->force_new_cluster,
         .files = &file_system_posix,
     };
-    struct core core;
     if (survivor_state_is_intact(&recovery->check)) {
         return true;
     }
     data_directory_close(recovery->directory);
     recovery->directory = NULL;
-    if (!core_open(&core, &config, &env, error)) {
-        return false;
+    struct core *core = core_new();
+    bool ok = core_open(core, &config, &env, error);
+    if (ok) {
+        const struct data_directory *directory = core_directory(core);
+        damage_report(core, DAMAGE_STATE, DAMAGE_BY_SCAN, data_directory_generation(directory),
+                      data_directory_state_path(directory), recovery->check.problem.text);
+        ok = core_close(core, error);
     }
-    damage_report(&core, DAMAGE_STATE, DAMAGE_BY_SCAN, data_directory_generation(core.directory),
-                  data_directory_state_path(core.directory), recovery->check.problem.text);
-    return core_close(&core, error);
+    core_free(core);
+    return ok;
 }
 
 static void print_result(const struct recovery *recovery)
@@ -370,7 +375,7 @@ static void print_result(const struct recovery *recovery)
 
 enum recovery_outcome recovery_run(const struct node_options *options, struct error *error)
 {
-    struct recovery recovery = {.options = options};
+    struct recovery recovery = {.options = options, .old = core_new()};
     enum recovery_outcome end = RECOVERY_FAILED;
     struct error ignored;
     bool opened = open_old(&recovery, error);
@@ -390,9 +395,10 @@ enum recovery_outcome recovery_run(const struct node_options *options, struct er
     if (recovery.directory != NULL) {
         data_directory_close(recovery.directory);
     }
-    if (opened || recovery.old.directory != NULL) {
+    if (opened || core_directory(recovery.old) != NULL) {
         /* A failed flush loses nothing, because the old log has every entry. */
-        core_close(&recovery.old, &ignored);
+        core_close(recovery.old, &ignored);
     }
+    core_free(recovery.old);
     return end;
 }

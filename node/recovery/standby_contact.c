@@ -25,7 +25,7 @@ static void run_save(struct pool_work *work)
     write_u32(&encoded, RECORD_FORMAT);
     write_i64(&encoded, contact->record.time_ms);
     write_u64(&encoded, contact->record.index);
-    contact->is_saved = data_directory_store_note(contact->core->directory, NOTE_NAME,
+    contact->is_saved = data_directory_store_note(core_directory(contact->core), NOTE_NAME,
                                                   buffer_bytes(&encoded), &contact->error);
     buffer_free(&encoded);
 }
@@ -63,13 +63,14 @@ static void sample(struct standby_contact *contact)
     struct core *core = contact->core;
     /* Read the wall clock first. A pause between the two readings then makes the recorded time too
      * early. That is safe, because it only understates how current the standby is. */
-    int64_t wall_ms = core->env.wall_ms(core->env.context);
+    int64_t wall_ms = core_wall_ms(core);
     uint64_t now_ms = core_now_ms(core);
     uint64_t age_ms;
     contact->sampled_ms = now_ms;
     /* The state was up to date at now_ms - age_ms. Keep the sample only if that moment is later
      * than the previous sample's. */
-    if (replica_state_age(core->replica, now_ms, &age_ms) && now_ms - age_ms > contact->state_ms) {
+    if (replica_state_age(core_replica(core), now_ms, &age_ms) &&
+        now_ms - age_ms > contact->state_ms) {
         contact->state_ms = now_ms - age_ms;
         contact->record = (struct contact_record){wall_ms - (int64_t)age_ms - ROUNDING_MS,
                                                   core_applied_index(core)};
@@ -89,7 +90,7 @@ void standby_contact_upkeep(struct standby_contact *contact, struct core *core)
     /* A follower may apply an entry before the entry is on its disk. Save the record only once its
      * index is durable. */
     struct replica_status status;
-    replica_status_get(core->replica, &status);
+    replica_status_get(core_replica(core), &status);
     if (contact->is_waiting && status.durable_index >= contact->record.index) {
         save(contact);
     }

@@ -36,23 +36,23 @@ static bool describe_unusable_log(struct survivor_check *check, const struct cor
                                   struct error *error)
 {
     struct log_end marked;
-    if (!log_mark_read(core->config.files, core->config.data,
-                       data_directory_incarnation(core->directory), &marked, error)) {
+    if (!log_mark_read(core_config(core)->files, core_config(core)->data,
+                       data_directory_incarnation(core_directory(core)), &marked, error)) {
         return false;
     }
     error_set(&check->log_loss,
               "only the state can be used. It ends at entry %" PRIu64
               ", and the log had reached at least entry %" PRIu64 ". The cause: %s",
-              core_applied_index(core), marked.index, core->found->log_error.text);
+              core_applied_index(core), marked.index, core_startup_load(core)->log_error.text);
     return true;
 }
 
 bool survivor_check_records(struct survivor_check *check, const struct core *core,
                             struct error *error)
 {
-    const struct state_store *state = &core->applier.state;
-    bool is_inspected = core->log != NULL ? log_tail_inspect(core, &check->log_loss, error)
-                                          : describe_unusable_log(check, core, error);
+    const struct state_store *state = core_state_store(core);
+    bool is_inspected = core_log(core) != NULL ? log_tail_inspect(core, &check->log_loss, error)
+                                               : describe_unusable_log(check, core, error);
     if (!is_inspected) {
         return false;
     }

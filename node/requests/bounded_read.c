@@ -13,11 +13,11 @@
 struct bounded_read bounded_read_begin(const struct core *core, uint64_t max_age_ms,
                                        struct state_read *read)
 {
-    assert(max_age_ms > 0 && !core->is_fenced);
+    assert(max_age_ms > 0 && !core_is_fenced(core));
     uint64_t now_ms = core_now_ms(core);
     uint64_t age_ms;
     /* The comparison is strict, because the clock is rounded down to milliseconds. */
-    if (replica_state_age(core->replica, now_ms, &age_ms) && age_ms < max_age_ms) {
+    if (replica_state_age(core_replica(core), now_ms, &age_ms) && age_ms < max_age_ms) {
         read->consistency = READ_STALE;
         return (struct bounded_read){.max_age_ms = max_age_ms, .as_of_ms = now_ms - age_ms};
     }

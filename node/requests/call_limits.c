@@ -189,7 +189,7 @@ static void set_limits(const struct call_limits *limits, struct account *account
  * effect while the ledger cannot be read. */
 static void load_limits(const struct call_limits *limits, struct account *account, const char *name)
 {
-    const struct applier *applier = &limits->peers->core->applier;
+    const struct applier *applier = core_applier(limits->peers->core);
     struct ledger_limit own[LIMIT_CALL_LIMITS] = {0};
     struct user_record user;
     struct error error = {.text = "cannot decode a user's limits"};

@@ -28,10 +28,10 @@ void cluster_guard_format_identity(char text[GUARD_IDENTITY_BYTES], uint64_t clu
 
 void cluster_guard_open(struct cluster_guard *guard, const struct core *core)
 {
-    uint64_t predecessor_id = data_directory_predecessor(core->directory);
-    format_id(guard->cluster, core->cluster_id);
-    cluster_guard_format_identity(guard->identity, core->cluster_id,
-                                  data_directory_incarnation(core->directory));
+    uint64_t predecessor_id = data_directory_predecessor(core_directory(core));
+    format_id(guard->cluster, core_cluster_id(core));
+    cluster_guard_format_identity(guard->identity, core_cluster_id(core),
+                                  data_directory_incarnation(core_directory(core)));
     if (predecessor_id != 0) {
         format_id(guard->predecessor, predecessor_id);
     }
@@ -48,7 +48,7 @@ bool cluster_guard_learn_predecessor(struct cluster_guard *guard, struct core *c
         return true;
     }
     format_id(guard->predecessor, predecessor_id);
-    return data_directory_store_predecessor(core->directory, predecessor_id, error);
+    return data_directory_store_predecessor(core_directory(core), predecessor_id, error);
 }
 
 bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_call *call,

@@ -107,7 +107,7 @@ static void command_applied(struct proposal *proposal)
 
 static const char *unknown_outcome_cause(const struct core *core)
 {
-    if (core->is_abandoned) {
+    if (core_is_abandoned(core)) {
         return "this node stopped";
     }
     return core_leads(core) ? "the leader's state was found damaged" : "leadership was lost";
@@ -321,15 +321,15 @@ static void trace_read_step(const struct pending_read *pending, const char *name
 static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
 {
     const struct core *core = requests->core;
-    if (!core->is_fenced) {
+    if (!core_is_fenced(core)) {
         return core_state_age(core, age_ms);
     }
     /* A fenced node belongs to a cluster that was replaced, and has no contact with a leader. The
      * age of its state is measured from the last applied entry or from the fencing, whichever was
      * earlier. The time of the entry alone is not enough: if the node is its cluster's only voter,
      * it applies a new entry each time it starts. That entry would make the state look fresh. */
-    int64_t applied_ms = core->applier.facts.time_ms;
-    int64_t now_ms = core->env.wall_ms(core->env.context);
+    int64_t applied_ms = core_facts(core)->time_ms;
+    int64_t now_ms = core_wall_ms(core);
     int64_t fenced_ms = requests->peers->fence.fenced_ms;
     int64_t since_ms = applied_ms < fenced_ms ? applied_ms : fenced_ms;
     *age_ms = now_ms > since_ms ? (uint64_t)(now_ms - since_ms) : 0;
@@ -342,7 +342,7 @@ static enum query_outcome run_on_loop(struct pending_read *pending, const uint64
 {
     struct requests *requests = pending->requests;
     const struct query_state state = {
-        .ledger = requests->core->applier.ledger,
+        .ledger = core_ledger(requests->core),
         .applied_index = core_applied_index(requests->core),
         .now_ms = core_ledger_now_ms(requests->core),
         .age_ms = age_ms,
@@ -375,7 +375,7 @@ static void move_to_view(struct pending_read *pending, const uint64_t *age_ms,
     buffer_free(&pending->reply);
     if (!view_read_can_start(requests->core, VIEW_SLOW_READ)) {
         report_use_end(&use, core_now_ms(requests->core));
-        reads_await_view(requests->core->reads, &pending->read, VIEW_SLOW_READ);
+        reads_await_view(core_reads(requests->core), &pending->read, VIEW_SLOW_READ);
         return;
     }
     bounded_read_allow_caching(&pending->bounded, requests, pending->call,
@@ -401,7 +401,7 @@ static bool answer_long_read(struct pending_read *pending, const uint64_t *age_m
     }
     struct report_moment now = {.now_ms = core_now_ms(core),
                                 .state_age_ms = age_ms != NULL ? *age_ms : 0,
-                                .state_generation = core->state_generation};
+                                .state_generation = core_state_generation(core)};
     if (pending->bounded.max_age_ms != 0) { /* the cache needs the age now, not that on arrival */
         now.state_age_ms = now.now_ms - pending->bounded.as_of_ms;
     }
@@ -418,17 +418,17 @@ static bool answer_long_read(struct pending_read *pending, const uint64_t *age_m
         return true;
     }
     struct state_attempt attempt = {0}; /* the reply looks up the name of each row's item */
-    applier_begin_attempt(&core->applier, &attempt);
+    core_begin_attempt(core, &attempt);
     enum query_outcome outcome =
         run_on_loop(pending, &use.age_ms, scoped_caller, &use.source, error);
-    if (!applier_end_attempt(&core->applier, &attempt)) {
+    if (!core_end_attempt(core, &attempt)) {
         move_to_view(pending, &use.age_ms, scoped_caller, use);
         return true;
     }
     bool ok = send_outcome(pending, outcome, error);
     /* Refresh the cached summary in the background if that is due. At most LIMIT_VIEW_READS reads
      * can run in the pool, so leave at least one of those slots free for a client. */
-    if (ok && core->view_read_counts[VIEW_LONG_READ] + 1 < LIMIT_VIEW_READS &&
+    if (ok && view_reads_running(core, VIEW_LONG_READ) + 1 < LIMIT_VIEW_READS &&
         report_use_begin_refresh(&use)) {
         view_query_start(requests, NULL, pending->query, &pending->request, NULL, NULL, &use);
     } else {
@@ -443,7 +443,7 @@ static bool answer_long_read(struct pending_read *pending, const uint64_t *age_m
 static bool answer_or_suspend(struct pending_read *pending, const uint64_t *age_ms,
                               struct caller *scoped_caller, struct error *error)
 {
-    struct applier *applier = &pending->requests->core->applier;
+    struct core *core = pending->requests->core;
     struct state_attempt attempt = {0};
     struct read_prefetch *prefetch = &pending->requests->prefetch;
     bool is_trial =
@@ -452,9 +452,9 @@ static bool answer_or_suspend(struct pending_read *pending, const uint64_t *age_
     if (is_trial) {
         read_prefetch_begin_trial(prefetch);
     }
-    applier_begin_attempt(applier, &attempt);
+    core_begin_attempt(core, &attempt);
     enum query_outcome outcome = run_on_loop(pending, age_ms, scoped_caller, NULL, error);
-    bool is_slow = !applier_end_attempt(applier, &attempt);
+    bool is_slow = !core_end_attempt(core, &attempt);
     if (is_trial && !read_prefetch_end_trial(prefetch, &pending->read)) {
         pending->failed_trials++;
         buffer_free(&pending->reply);
@@ -604,7 +604,7 @@ static bool refuse_if_full(struct rpc_call *call, bool is_full)
 bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *call)
 {
     struct error why;
-    if (!disk_watch_refuses(requests->core->disk_watch, &why)) {
+    if (!disk_watch_refuses(core_disk_watch(requests->core), &why)) {
         return false;
     }
     rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; nothing was executed", why.text);
@@ -614,7 +614,7 @@ bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *c
 bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
                                size_t message_bytes, uint32_t queue_key, bool may_be_exempt)
 {
-    if (requests->core->is_fenced) {
+    if (core_is_fenced(requests->core)) {
         peers_refuse_call(requests->peers, call, "");
         return true;
     }
@@ -623,11 +623,11 @@ bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
     if (!may_be_exempt && pending_call_refused_for_disk(requests, call)) {
         return true;
     }
-    return refuse_if_full(call,
-                          proposer_is_full(requests->core->proposer, queue_key, message_bytes));
+    return refuse_if_full(
+        call, proposer_is_full(core_proposer(requests->core), queue_key, message_bytes));
 }
 
 bool pending_call_shed_read(struct requests *requests, struct rpc_call *call, size_t message_bytes)
 {
-    return refuse_if_full(call, reads_is_full(requests->core->reads, message_bytes));
+    return refuse_if_full(call, reads_is_full(core_reads(requests->core), message_bytes));
 }

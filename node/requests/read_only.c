@@ -36,7 +36,7 @@ static void describe_read_only(const struct settings_record *record, struct erro
 
 bool read_only_is_on(struct core *core, struct error *why)
 {
-    const struct applier *applier = &core->applier;
+    const struct applier *applier = core_applier(core);
     struct settings_record record;
     struct error error;
     if (!applier->facts.is_read_only) {

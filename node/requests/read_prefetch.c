@@ -9,7 +9,7 @@
 
 static struct state_db *current_db(const struct read_prefetch *prefetch)
 {
-    return prefetch->core->applier.state.state; /* node_env.c always opens a state_db */
+    return core_state_store(prefetch->core)->state; /* node_env.c always opens a state_db */
 }
 
 static enum state_batch batch_of(uint64_t number)
@@ -36,7 +36,7 @@ bool read_prefetch_end_trial(struct read_prefetch *prefetch, struct state_read *
         return true;
     }
     prefetch->has_keys = true;
-    reads_suspend(prefetch->core->reads, read, prefetch->started);
+    reads_suspend(core_reads(prefetch->core), read, prefetch->started);
     return false;
 }
 
@@ -49,7 +49,7 @@ static void run_part(struct pool_work *work)
 static void resume_if_finished(const struct read_prefetch *prefetch)
 {
     if (prefetch->running == 0) {
-        reads_resume(prefetch->core->reads, prefetch->started - 1);
+        reads_resume(core_reads(prefetch->core), prefetch->started - 1);
     }
 }
 

@@ -81,7 +81,7 @@ static void move_to_pool(struct slow_check *check)
     struct error error;
     requests_flag_on_cancel(check->call, &check->read.cancelled);
     if (!view_read_can_start(core, VIEW_SLOW_CHECK)) {
-        reads_await_view(core->reads, &check->read, VIEW_SLOW_CHECK);
+        reads_await_view(core_reads(core), &check->read, VIEW_SLOW_CHECK);
         return;
     }
     check->pool_runs++;

@@ -16,15 +16,16 @@
 static uint64_t stagger_ms(const struct core *core, uint64_t interval_ms, uint64_t rate_bytes)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(core), members, LIMIT_NODES);
     uint64_t preceding = 0;
     for (size_t i = 0; i < count; i++) {
-        preceding += members[i].id < core->config.id;
+        preceding += members[i].id < core_node_id(core);
     }
     if (preceding == 0) {
         return 0;
     }
-    uint64_t bytes = RECORD_BYTES_PER_FILE_BYTE * state_db_file_bytes(core->applier.state.state);
+    uint64_t bytes =
+        RECORD_BYTES_PER_FILE_BYTE * state_db_file_bytes(core_state_store(core)->state);
     uint64_t duration_ms = bytes * 1000 / rate_bytes;
     return preceding * (duration_ms < interval_ms / count ? duration_ms : interval_ms / count);
 }
@@ -32,7 +33,7 @@ static uint64_t stagger_ms(const struct core *core, uint64_t interval_ms, uint64
 void audit_schedule_plan(struct audit_schedule *schedule, const struct core *core,
                          uint64_t interval_ms, uint64_t rate_bytes)
 {
-    schedule->planned_generation = core->state_generation;
+    schedule->planned_generation = core_state_generation(core);
     if (!schedule->is_planned) {
         schedule->is_planned = true;
         schedule->due_ms = core_now_ms(core) + stagger_ms(core, interval_ms, rate_bytes);
@@ -72,11 +73,11 @@ static void on_ended(struct digest_audit *audit)
 bool audit_schedule_run(struct audit_schedule *schedule, struct core *core, uint64_t rate_bytes)
 {
     atomic_store(&schedule->rate_bytes, rate_bytes);
-    if (core->digest_audits.running != NULL) {
+    if (core_digest_audits(core)->running != NULL) {
         return true;
     }
     uint64_t now_ms = core_now_ms(core);
-    if (!core->digest_audits.is_requested &&
+    if (!core_digest_audits(core)->is_requested &&
         !(schedule->is_planned && now_ms >= schedule->due_ms)) {
         return false;
     }

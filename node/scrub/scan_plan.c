@@ -37,10 +37,10 @@ static int compare_targets(const void *left, const void *right)
 
 void scan_plan_make(struct scan_plan *plan, const struct core *core)
 {
-    *plan = (struct scan_plan){.state_generation = core->state_generation};
+    *plan = (struct scan_plan){.state_generation = core_state_generation(core)};
     add(plan, (struct scan_target){.kind = FILE_KIND_MANIFEST});
     struct log_segment_extent segment = {0};
-    while (log_store_next_segment(core->log, segment.number + 1, &segment)) {
+    while (log_store_next_segment(core_log(core), segment.number + 1, &segment)) {
         add(plan, (struct scan_target){.kind = FILE_KIND_LOG_SEGMENT,
                                        .number = segment.number,
                                        .written_bytes = segment.written_bytes,
@@ -48,7 +48,7 @@ void scan_plan_make(struct scan_plan *plan, const struct core *core)
     }
     if (!core_is_halted(core)) {
         /* In holdfastd, the state is always a state_db. */
-        const struct state_db *db = core->applier.state.state;
+        const struct state_db *db = core_state_store(core)->state;
         plan->state_path = memory_strdup(state_db_path(db));
         add(plan, (struct scan_target){.kind = FILE_KIND_STATE_MANIFEST});
         state_db_list_tables(db, add_table, plan);
@@ -79,10 +79,10 @@ char *scan_plan_path(const struct scan_plan *plan, const struct core *core, size
     struct buffer path = {0};
     switch (target->kind) {
     case FILE_KIND_MANIFEST:
-        buffer_printf(&path, "%s/manifest", core->config.data);
+        buffer_printf(&path, "%s/manifest", core_config(core)->data);
         break;
     case FILE_KIND_LOG_SEGMENT:
-        return log_store_segment_path(core->log, target->number);
+        return log_store_segment_path(core_log(core), target->number);
     case FILE_KIND_STATE_MANIFEST:
         /* For this kind, the check takes the state's directory. */
         return memory_strdup(plan->state_path);
@@ -97,7 +97,7 @@ char *scan_plan_path(const struct scan_plan *plan, const struct core *core, size
 bool scan_plan_is_live(const struct scan_plan *plan, const struct core *core, size_t index)
 {
     const struct scan_target *target = &plan->targets[index];
-    if (scan_target_is_state(target) && plan->state_generation != core->state_generation) {
+    if (scan_target_is_state(target) && plan->state_generation != core_state_generation(core)) {
         return false;
     }
     /* The file is still in use if a plan made now lists it too. */

@@ -22,7 +22,7 @@
 
 static int64_t wall_ms(const struct scrubber *scrubber)
 {
-    return scrubber->core->env.wall_ms(scrubber->core->env.context);
+    return core_wall_ms(scrubber->core);
 }
 
 /* ---- the record ---- */
@@ -66,8 +66,9 @@ static struct scrubber *scrubber_of_save(struct pool_work *work)
 static void run_save(struct pool_work *work)
 {
     struct scrubber *scrubber = scrubber_of_save(work);
-    scrubber->is_saved = data_directory_store_note(
-        scrubber->core->directory, NOTE_NAME, buffer_bytes(&scrubber->encoded), &scrubber->error);
+    scrubber->is_saved =
+        data_directory_store_note(core_directory(scrubber->core), NOTE_NAME,
+                                  buffer_bytes(&scrubber->encoded), &scrubber->error);
 }
 
 static void warn_unsaved(struct scrubber *scrubber)
@@ -101,7 +102,7 @@ void scrubber_open(struct scrubber *scrubber, struct core *core)
 {
     *scrubber = (struct scrubber){.core = core, .opened_ms = core_now_ms(core)};
     bool is_found = false;
-    if (!data_directory_load_note(core->directory, NOTE_NAME, &scrubber->encoded, &is_found,
+    if (!data_directory_load_note(core_directory(core), NOTE_NAME, &scrubber->encoded, &is_found,
                                   &scrubber->error)) {
         error_wrap(&scrubber->error, "cannot load the scrubber's position");
         log_warning("scrub", LOG_TEXT("message", scrubber->error.text));
@@ -169,7 +170,7 @@ static bool is_pass_due(const struct scrubber *scrubber, uint64_t interval_ms)
 static bool run_audit(struct scrubber *scrubber, uint64_t interval_ms, uint64_t rate_bytes)
 {
     struct core *core = scrubber->core;
-    bool is_new_state = scrubber->audits.planned_generation != core->state_generation;
+    bool is_new_state = scrubber->audits.planned_generation != core_state_generation(core);
     if (scrubber->has_ended_pass || (is_new_state && !is_pass_due(scrubber, interval_ms))) {
         scrubber->has_ended_pass = false;
         audit_schedule_plan(&scrubber->audits, core, interval_ms, rate_bytes);

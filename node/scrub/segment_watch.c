@@ -10,7 +10,7 @@
 static void check(struct pool_work *work)
 {
     struct segment_watch *watch = (struct segment_watch *)work;
-    struct log_store *log = watch->core->log;
+    struct log_store *log = core_log(watch->core);
     struct log_segment_extent segment = {0};
     watch->missing = 0;
     while (log_store_next_segment(log, segment.number + 1, &segment)) {
@@ -29,10 +29,10 @@ static void check_done(struct pool_work *work)
     struct log_segment_extent segment;
     watch->is_busy = false;
     /* The node itself may have trimmed the segment during the check. */
-    if (core_is_working(core) && log_store_next_segment(core->log, watch->missing, &segment) &&
+    if (core_is_working(core) && log_store_next_segment(core_log(core), watch->missing, &segment) &&
         segment.number == watch->missing) {
         struct error finding;
-        char *path = log_store_segment_path(core->log, segment.number);
+        char *path = log_store_segment_path(core_log(core), segment.number);
         error_set(&finding, "%s is missing; exclude the data directory from jobs that delete logs",
                   path);
         damage_report(core, DAMAGE_LOG_SEGMENT, DAMAGE_BY_SCAN, segment.number, path, finding.text);

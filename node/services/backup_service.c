@@ -58,7 +58,7 @@ struct backup_call {
 
 static void reply_begun(const struct backup_call *begin)
 {
-    const struct backups *backups = begin->service->requests->core->backups;
+    const struct backups *backups = core_backups(begin->service->requests->core);
     struct hash128 name = backups_name(backups);
     const struct backup_description *description = backups_find(backups, name);
     const struct checkpoint_list *list = &description->list;
@@ -110,7 +110,7 @@ static bool on_read_ready(struct state_read *read, struct error *error)
     struct error why = {0};
     (void)error;
     begin->wait.ended = on_checkpoint_done;
-    if (!backups_begin(begin->service->requests->core->backups, &begin->wait, &why)) {
+    if (!backups_begin(core_backups(begin->service->requests->core), &begin->wait, &why)) {
         refuse(begin->call, &why);
         free(begin);
     }
@@ -217,7 +217,7 @@ static void on_part_read(struct backup_wait *wait)
 void backup_service_read(void *context, struct rpc_call *call, struct bytes message)
 {
     struct backup_service *service = context;
-    struct backups *backups = service->requests->core->backups;
+    struct backups *backups = core_backups(service->requests->core);
     struct error why = {0};
     const Holdfast__V1__ReadBackupRequest *request = requests_decode(
         service->requests, call, &holdfast__v1__read_backup_request__descriptor, message);
@@ -274,7 +274,7 @@ void backup_service_finish(void *context, struct rpc_call *call, struct bytes me
     }
     Holdfast__V1__FinishBackupResponse response = HOLDFAST__V1__FINISH_BACKUP_RESPONSE__INIT;
     if (request->abandon) {
-        backups_abandon(service->requests->core->backups, parse_backup_id(request->backup_id));
+        backups_abandon(core_backups(service->requests->core), parse_backup_id(request->backup_id));
         requests_reply(call, &response.base);
         return;
     }
@@ -288,8 +288,8 @@ void backup_service_finish(void *context, struct rpc_call *call, struct bytes me
         }
         return;
     }
-    if (!skip_files(service->requests->core->backups, request, &why) ||
-        !backups_finish(service->requests->core->backups, parse_backup_id(request->backup_id),
+    if (!skip_files(core_backups(service->requests->core), request, &why) ||
+        !backups_finish(core_backups(service->requests->core), parse_backup_id(request->backup_id),
                         &description, &why)) {
         refuse(call, &why);
         return;

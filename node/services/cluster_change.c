@@ -75,7 +75,7 @@ static void end_failed(struct cluster_change *change, enum rpc_status status, co
 static void end_not_leading(struct cluster_change *change)
 {
     forwarder_add_hint(change->peers->forwarder, change->call);
-    if (core_leads(change->peers->core) && !change->peers->core->is_fenced) {
+    if (core_leads(change->peers->core) && !core_is_fenced(change->peers->core)) {
         rpc_call_fail(
             change->call, RPC_UNAVAILABLE,
             "this node has just become leader or is stepping down; nothing was changed, try again");
@@ -116,7 +116,7 @@ static void encode_members_reply(struct cluster_change *change, uint64_t index, 
     response.unchanged = unchanged;
     response.n_members = members.count;
     response.members = members.pointers;
-    response.cluster_id = cluster_id_text(cluster_id, change->peers->core->cluster_id);
+    response.cluster_id = cluster_id_text(cluster_id, core_cluster_id(change->peers->core));
     struct buffer shared = {0};
     shared_options_print(&change->peers->options->raw_options, &shared);
     print_node_hosts(change->peers, &shared);
@@ -131,10 +131,10 @@ static void encode_leader_reply(struct cluster_change *change, bool unchanged)
     const struct core *core = change->peers->core;
     Holdfast__V1__TransferLeadershipResponse response =
         HOLDFAST__V1__TRANSFER_LEADERSHIP_RESPONSE__INIT;
-    response.leader_id = core->leader_id;
-    response.term = core->term;
+    response.leader_id = core_leader_id(core);
+    response.term = core_term(core);
     response.leader_client_address =
-        (char *)(uintptr_t)cluster_client_address(change->peers, core->leader_id);
+        (char *)(uintptr_t)cluster_client_address(change->peers, core_leader_id(core));
     response.unchanged = unchanged;
     reply_pack(&change->reply, &response.base);
 }
@@ -149,7 +149,7 @@ static void end_with_reply(struct cluster_change *change)
 
 static bool change_is_pending(const struct cluster_changes *changes, const struct core *core)
 {
-    return changes->proposed_term == core->term &&
+    return changes->proposed_term == core_term(core) &&
            core_applied_index(core) < changes->proposed_index;
 }
 
@@ -157,7 +157,7 @@ static bool change_is_pending(const struct cluster_changes *changes, const struc
 static bool members_match(const struct peers *peers, const struct replica_change *requested)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(peers->core), members, LIMIT_NODES);
     size_t i = 0;
     while (i < count && members[i].id != requested->id) {
         i++;
@@ -178,7 +178,7 @@ static bool is_in_effect(const struct cluster_change *change)
 {
     const struct peers *peers = change->peers;
     if (is_leadership_transfer(change)) {
-        return core_leads(peers->core) && change->requested.id == peers->core->config.id;
+        return core_leads(peers->core) && change->requested.id == core_node_id(peers->core);
     }
     return core_leads(peers->core) && !change_is_pending(change->changes, peers->core) &&
            members_match(peers, &change->requested);
@@ -253,7 +253,7 @@ static void wait_for_outcome(struct cluster_change *change, enum change_state st
 {
     struct cluster_changes *changes = change->changes;
     change->state = state;
-    change->term = change->peers->core->term;
+    change->term = core_term(change->peers->core);
     change->next = changes->first;
     changes->first = change;
     rpc_call_set_cancelled(change->call, on_waiting_cancelled, change);
@@ -264,7 +264,7 @@ static void wait_for_outcome(struct cluster_change *change, enum change_state st
 static void poll_proposal(struct cluster_change *change)
 {
     const struct core *core = change->peers->core;
-    if (!core_leads(core) || core->term != change->term) {
+    if (!core_leads(core) || core_term(core) != change->term) {
         unlink_change(change);
         end_failed(change, RPC_UNKNOWN,
                    "leadership was lost after the proposal, and the outcome is unknown: check the "
@@ -283,10 +283,10 @@ static void poll_transfer(struct cluster_change *change)
     const struct core *core = change->peers->core;
     char reason[160];
     struct replica_status status;
-    replica_status_get(core->replica, &status);
+    replica_status_get(core_replica(core), &status);
     bool still_leads = core_leads(core) && status.transferring_to == 0;
     bool is_transferring = core_leads(core) && status.transferring_to != 0;
-    bool is_electing = !core_leads(core) && core->leader_id == 0;
+    bool is_electing = !core_leads(core) && core_leader_id(core) == 0;
     if (is_transferring || is_electing) {
         return;
     }
@@ -295,12 +295,12 @@ static void poll_transfer(struct cluster_change *change)
         snprintf(reason, sizeof reason,
                  "the leadership transfer timed out, and node %" PRIu64
                  " is still the leader: try again",
-                 core->config.id);
+                 core_node_id(core));
         end_failed(change, RPC_FAILED_PRECONDITION, reason);
-    } else if (change->requested.id != 0 && core->leader_id != change->requested.id) {
+    } else if (change->requested.id != 0 && core_leader_id(core) != change->requested.id) {
         snprintf(reason, sizeof reason,
                  "node %" PRIu64 " was elected instead of node %" PRIu64 ": retry the transfer",
-                 core->leader_id, change->requested.id);
+                 core_leader_id(core), change->requested.id);
         end_failed(change, RPC_FAILED_PRECONDITION, reason);
     } else {
         encode_leader_reply(change, false);
@@ -354,8 +354,8 @@ static struct cluster_change *change_new(struct cluster_changes *changes, struct
 static bool can_accept_change(const struct peers *peers)
 {
     struct replica_status status;
-    replica_status_get(peers->core->replica, &status);
-    return core_leads(peers->core) && !peers->core->is_fenced && status.barrier_applied &&
+    replica_status_get(core_replica(peers->core), &status);
+    return core_leads(peers->core) && !core_is_fenced(peers->core) && status.barrier_applied &&
            status.transferring_to == 0;
 }
 
@@ -382,10 +382,10 @@ static void propose(struct cluster_change *change)
     }
     /* The change is the last entry, because nothing else has been submitted since. */
     struct replica_status status;
-    replica_status_get(peers->core->replica, &status);
+    replica_status_get(core_replica(peers->core), &status);
     change->index = status.last_index;
     change->changes->proposed_index = change->index;
-    change->changes->proposed_term = peers->core->term;
+    change->changes->proposed_term = core_term(peers->core);
     log_info("members", LOG_TEXT("change", change_name(&change->requested)),
              LOG_NUMBER("peer", change->requested.id), LOG_NUMBER("index", change->index));
     encode_members_reply(change, change->index, false);
@@ -401,16 +401,17 @@ static void probe_or_propose(struct cluster_change *change)
     const struct contacts_view view = core_contacts_view(core, members);
     /* The replica refuses a change while another one is uncommitted. */
     if (!contacts_change_alters_voters(&view, &change->requested) ||
-        replica_members_index(core->replica) > replica_committed_members_index(core->replica)) {
+        replica_members_index(core_replica(core)) >
+            replica_committed_members_index(core_replica(core))) {
         propose(change);
         return;
     }
     struct replica_status status;
-    replica_status_get(core->replica, &status);
+    replica_status_get(core_replica(core), &status);
     change->index = status.last_index + 1;
-    change->members_version = replica_members_version(core->replica);
+    change->members_version = replica_members_version(core_replica(core));
     change->probe_deadline_ms = view.now_ms + PROBE_MS;
-    proposer_want_tick(core->proposer);
+    proposer_want_tick(core_proposer(core));
     wait_for_outcome(change, CHANGE_PROBING);
 }
 
@@ -421,11 +422,11 @@ static bool is_probe_synced(const struct cluster_change *change, struct error *w
     uint64_t synced[LIMIT_NODES];
     struct replica_status status;
     const struct contacts_view view = core_contacts_view(core, members);
-    replica_status_get(core->replica, &status);
+    replica_status_get(core_replica(core), &status);
     for (size_t i = 0; i < view.member_count; i++) {
         synced[i] = members[i].id == view.self_id
                         ? status.durable_index
-                        : replica_match_index(core->replica, members[i].id);
+                        : replica_match_index(core_replica(core), members[i].id);
     }
     /* If the log is stuck, the probe may not fit in flight. The change can be the remedy, as when
      * the stalled one of two voters is removed, so the last entry then serves as the probe. */
@@ -440,10 +441,10 @@ static void poll_probe(struct cluster_change *change)
 {
     const struct core *core = change->peers->core;
     struct error why;
-    if (!can_accept_change(change->peers) || core->term != change->term) {
+    if (!can_accept_change(change->peers) || core_term(core) != change->term) {
         unlink_change(change);
         end_not_leading(change);
-    } else if (replica_members_version(core->replica) != change->members_version) {
+    } else if (replica_members_version(core_replica(core)) != change->members_version) {
         unlink_change(change);
         end_failed(change, RPC_FAILED_PRECONDITION,
                    "another membership change is in progress; wait for it to finish");

@@ -78,7 +78,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
         return;
     }
     struct replica_status status;
-    replica_status_get(peers->core->replica, &status);
+    replica_status_get(core_replica(peers->core), &status);
     struct cluster_members members;
     cluster_members_fill(peers, &members);
     char digest[DIGEST_TEXT_BYTES];
@@ -88,12 +88,12 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     Google__Protobuf__Timestamp ledger_time;
     Google__Protobuf__Timestamp current_time;
     Holdfast__V1__StatusResponse response = HOLDFAST__V1__STATUS_RESPONSE__INIT;
-    response.cluster_id = cluster_id_text(cluster_id, peers->core->cluster_id);
+    response.cluster_id = cluster_id_text(cluster_id, core_cluster_id(peers->core));
     response.predecessor_cluster_id = (char *)(uintptr_t)service->guard->predecessor;
-    const struct ledger_timeline *timeline = &peers->core->applier.timeline;
+    const struct ledger_timeline *timeline = core_timeline(peers->core);
     /* A timeline records where a restored or recovered cluster branched off its predecessor's log.
      * Report its indexes only if it describes this cluster. */
-    if (timeline->id == peers->core->cluster_id) {
+    if (timeline->id == core_cluster_id(peers->core)) {
         response.branch_index = timeline->branch_index;
         response.timeline_start_index = timeline->start_index;
     }
@@ -108,18 +108,18 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     response.commit_index = status.commit_index;
     response.applied_index = status.applied_index;
     response.last_index = status.last_index;
-    response.digest = digest_text(digest, peers->core->applier.facts.digest);
-    response.ledger_time = proto_time_to(&ledger_time, peers->core->applier.facts.time_ms);
+    response.digest = digest_text(digest, core_facts(peers->core)->digest);
+    response.ledger_time = proto_time_to(&ledger_time, core_facts(peers->core)->time_ms);
     response.current_time = proto_time_to(&current_time, core_ledger_time_ms(peers->core));
     struct digests_status digests;
-    digests_status_get(peers->core->digests, &digests);
+    digests_status_get(core_digests(peers->core), &digests);
     response.digest_compared_index = digests.compared_index;
     response.digests_agree = digests.agree;
     response.digest_alarm = (char *)(uintptr_t)digests.alarm;
-    response.ledger_version = peers->core->applier.facts.version;
-    response.ledger_version_known = peers->core->config.ledger_version_known;
+    response.ledger_version = core_ledger_version(peers->core);
+    response.ledger_version_known = core_config(peers->core)->ledger_version_known;
     response.ledger_version_ready = core_version_supported_by_all(peers->core);
-    response.history_waits = peers->core->applier.facts.history_waits;
+    response.history_waits = core_facts(peers->core)->history_waits;
     core_clock_warning(peers->core, clock_warning);
     response.clock_warning = clock_warning;
     response.n_members = members.count;
@@ -127,17 +127,17 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     struct snapshot_description snapshots;
     snapshot_service_describe(peers->core, &snapshots, &response);
     response.incarnation =
-        cluster_id_text(incarnation, data_directory_incarnation(peers->core->directory));
+        cluster_id_text(incarnation, data_directory_incarnation(core_directory(peers->core)));
     response.transferring_to = status.transferring_to;
-    response.removed_index = peers->core->removed_index;
+    response.removed_index = core_removed_index(peers->core);
 
     struct error refuses = {0};
     /* The free space stays 0 until it is measured. */
-    disk_watch_free_bytes(peers->core->disk_watch, &response.disk_free_bytes);
+    disk_watch_free_bytes(core_disk_watch(peers->core), &response.disk_free_bytes);
     /* The following checks are called only for their messages, which stay "" if there is no
      * problem. `refuses` gets the first reason why this node refuses commands. */
     if (!peers_is_cut_off(peers, &refuses)) {
-        (void)disk_watch_refuses(peers->core->disk_watch, &refuses);
+        (void)disk_watch_refuses(core_disk_watch(peers->core), &refuses);
     }
     response.disk_reserve_bytes = peers->options->disk_reserve_bytes;
     response.refuses = refuses.text;
@@ -172,7 +172,7 @@ void cluster_service_lift_fence(void *context, struct rpc_call *call, struct byt
     if (requests_decode(requests, call, &holdfast__v1__lift_fence_request__descriptor, message) !=
         NULL) {
         Holdfast__V1__LiftFenceResponse response = HOLDFAST__V1__LIFT_FENCE_RESPONSE__INIT;
-        response.node_id = requests->core->config.id;
+        response.node_id = core_node_id(requests->core);
         response.unchanged = !peers_lift_fence(service->peers);
         requests_reply(call, &response.base);
     }

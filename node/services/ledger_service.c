@@ -47,10 +47,10 @@ static void refuse_leaderless(const struct requests *requests, struct rpc_call *
 /* A removed node serves no reads, not even stale ones, because it learns of no revoked token. */
 static bool refuse_if_removed(const struct requests *requests, struct rpc_call *call)
 {
-    if (requests->core->removed_index != 0) {
+    if (core_removed_index(requests->core) != 0) {
         refuse_leaderless(requests, call);
     }
-    return requests->core->removed_index != 0;
+    return core_removed_index(requests->core) != 0;
 }
 
 /* Forwards a call to the leader. Fails the call in three cases: no leader is known, another node
@@ -174,7 +174,7 @@ static bool handle_commands(void *context, struct rpc_call *call, struct bytes m
     const struct request_times times = core_request_times(requests->core);
     struct admitted admitted = {.resent = rpc_call_is_retry(call),
                                 .queue_key = queue_key,
-                                .ledger_version = requests->core->applier.facts.version,
+                                .ledger_version = core_ledger_version(requests->core),
                                 .times = {times.after_ms, times.until_ms, times.replacement_ms},
                                 .hook = tracer_is_on(service->traces->tracer) ? &trace_hook.hook
                                                                               : NULL};
@@ -195,9 +195,9 @@ static bool handle_commands(void *context, struct rpc_call *call, struct bytes m
         admitted.authorization = &authorization;
     }
     attempt = authorization.scope.ledger != NULL ? attempt : NULL;
-    applier_begin_attempt(&requests->core->applier, attempt);
+    core_begin_attempt(requests->core, attempt);
     bool is_admitted = admission_call(service->admission, kind, message, &admitted, &error);
-    bool is_decided = applier_end_attempt(&requests->core->applier, attempt);
+    bool is_decided = core_end_attempt(requests->core, attempt);
     if (!is_decided) {
         call_trace_discard_commands(rpc_call_trace(call));
     } else if (is_admitted) {
@@ -268,7 +268,7 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
     } else if (!core_has_usable_state(requests->core) && !core_leads(requests->core)) {
         forward_to_leader(requests, call, message, true);
-    } else if (freshness.max_age_ms != 0 ? !requests->core->is_fenced
+    } else if (freshness.max_age_ms != 0 ? !core_is_fenced(requests->core)
                                          : freshness.consistency == READ_STALE) {
         pending_call_read(requests, call, query, &freshness, message);
     } else if (!core_knows_leader(requests->core) || fence_is_set(&requests->peers->fence)) {

@@ -78,7 +78,7 @@ static void add_record(struct log_read *read, const struct log_record *record)
 static void read_entries(struct pool_work *work)
 {
     struct log_read *read = (struct log_read *)work;
-    struct log_store *log = read->service->requests->core->log;
+    struct log_store *log = core_log(read->service->requests->core);
     struct log_record records[RECORDS_PER_READ];
     struct buffer memory = {0};
     uint64_t last = read->facts.applied_index;
@@ -151,7 +151,7 @@ static void attach_ancestors(const struct ledger_timeline *timeline, struct ance
 static void reply(struct log_read *read)
 {
     const struct core *core = read->service->requests->core;
-    const struct applier *applier = &core->applier;
+    const struct applier *applier = core_applier(core);
     char digest[DIGEST_TEXT_BYTES];
     Google__Protobuf__Timestamp ledger_time;
     Google__Protobuf__Duration age;
@@ -163,8 +163,8 @@ static void reply(struct log_read *read)
     Holdfast__V1__ReadLogResponse response = HOLDFAST__V1__READ_LOG_RESPONSE__INIT;
     response.cluster_id = (char *)(uintptr_t)read->service->guard->cluster;
     response.predecessor_cluster_id = (char *)(uintptr_t)read->service->guard->predecessor;
-    response.node_id = core->config.id;
-    response.first_index = log_store_first_index(core->log);
+    response.node_id = core_node_id(core);
+    response.first_index = log_store_first_index(core_log(core));
     response.applied_index = read->facts.applied_index;
     response.digest = digest_text(digest, read->facts.digest);
     response.ledger_time = proto_time_to(&ledger_time, read->facts.time_ms);
@@ -242,7 +242,7 @@ void log_service_read(void *context, struct rpc_call *call, struct bytes message
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "retain_from_index requires a reader_id");
         return;
     }
-    if (core->removed_index != 0) { /* it learns of no revoked token */
+    if (core_removed_index(core) != 0) { /* it learns of no revoked token */
         peers_refuse_call(service->requests->peers, call, "");
         return;
     }
@@ -257,7 +257,7 @@ void log_service_read(void *context, struct rpc_call *call, struct bytes message
     struct log_read read = {.service = service,
                             .call = call,
                             .from_index = request->from_index,
-                            .facts = core->applier.facts};
+                            .facts = *core_facts(core)};
     read.has_age = core_state_age(core, &read.age_ms);
     if (read.from_index == 0) { /* the client wants only this node's position, and no entries */
         reply(&read);

@@ -13,7 +13,7 @@
 
 const char *cluster_client_address(const struct peers *peers, uint64_t id)
 {
-    if (id == peers->core->config.id) {
+    if (id == core_node_id(peers->core)) {
         return peers->options->advertise_client;
     }
     const char *address = id != 0 ? transport_client_address(peers->transport, id) : NULL;
@@ -26,9 +26,9 @@ bool cluster_is_remote(const struct peers *peers)
         return false;
     }
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
+    size_t count = replica_members(core_replica(peers->core), members, LIMIT_NODES);
     for (size_t i = 0; i < count; i++) {
-        if (members[i].id == peers->core->config.id && members[i].role == REPLICA_VOTER) {
+        if (members[i].id == core_node_id(peers->core) && members[i].role == REPLICA_VOTER) {
             return false;
         }
     }
@@ -50,21 +50,21 @@ char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest)
 static void fill_as_leader(const struct peers *peers, Holdfast__V1__Member *member)
 {
     const struct core *core = peers->core;
-    if (member->node_id == core->config.id) {
+    if (member->node_id == core_node_id(core)) {
         struct replica_status status;
-        replica_status_get(core->replica, &status);
+        replica_status_get(core_replica(core), &status);
         member->match_index = status.durable_index;
         member->heard = true;
         return;
     }
-    member->match_index = replica_match_index(core->replica, member->node_id);
-    member->heard = contacts_age_ms(&core->contacts, member->node_id, core_now_ms(core),
+    member->match_index = replica_match_index(core_replica(core), member->node_id);
+    member->heard = contacts_age_ms(core_contacts(core), member->node_id, core_now_ms(core),
                                     &member->last_contact_ms);
 }
 
 void cluster_members_fill(const struct peers *peers, struct cluster_members *out)
 {
-    out->count = replica_members(peers->core->replica, out->members, LIMIT_NODES);
+    out->count = replica_members(core_replica(peers->core), out->members, LIMIT_NODES);
     for (size_t i = 0; i < out->count; i++) {
         const struct replica_member *from = &out->members[i];
         Holdfast__V1__Member *member = &out->messages[i];
@@ -75,7 +75,7 @@ void cluster_members_fill(const struct peers *peers, struct cluster_members *out
         /* protobuf-c's strings are not const, but serializing does not modify them. */
         member->peer_address = (char *)(uintptr_t)from->address;
         member->client_address = (char *)(uintptr_t)cluster_client_address(peers, from->id);
-        member->connected = from->id == peers->core->config.id ||
+        member->connected = from->id == core_node_id(peers->core) ||
                             transport_is_connected(peers->transport, from->id);
         if (core_leads(peers->core)) {
             fill_as_leader(peers, member);
@@ -93,6 +93,6 @@ bool cluster_allows_change(const struct peers *peers, const struct replica_chang
 {
     struct replica_member members[LIMIT_NODES];
     const struct contacts_view view = core_contacts_view(peers->core, members);
-    return contacts_allow_change(&peers->core->contacts, &view, change,
-                                 replica_match_index(peers->core->replica, change->id), why);
+    return contacts_allow_change(core_contacts(peers->core), &view, change,
+                                 replica_match_index(core_replica(peers->core), change->id), why);
 }

@@ -26,7 +26,7 @@ static void snapshot_ended(struct snapshot_call *ended)
     if (ended->ok) {
         Holdfast__V1__TakeSnapshotResponse response = HOLDFAST__V1__TAKE_SNAPSHOT_RESPONSE__INIT;
         response.snapshot_index = ended->index;
-        response.node_id = take->requests->core->config.id;
+        response.node_id = core_node_id(take->requests->core);
         requests_reply(take->call, &response.base);
     } else {
         rpc_call_fail(take->call,
@@ -48,7 +48,7 @@ void snapshot_service_take(void *context, struct rpc_call *call, struct bytes me
     take->snapshot.ended = snapshot_ended;
     take->requests = requests;
     take->call = call;
-    if (!snapshots_request(requests->core->snapshots, &take->snapshot, &error)) {
+    if (!snapshots_request(core_snapshots(requests->core), &take->snapshot, &error)) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION, "snapshot failed: %s", error.text);
         free(take);
     }
@@ -58,14 +58,14 @@ void snapshot_service_describe(const struct core *core, struct snapshot_descript
                                Holdfast__V1__StatusResponse *response)
 {
     struct fetching_progress progress;
-    response->log_first_index = log_store_first_index(core->log);
-    response->log_bytes = log_store_disk_bytes(core->log);
-    response->snapshot_index = snapshots_stored_index(core->snapshots);
-    int64_t taken_ms = snapshots_taken_ms(core->snapshots);
+    response->log_first_index = log_store_first_index(core_log(core));
+    response->log_bytes = log_store_disk_bytes(core_log(core));
+    response->snapshot_index = snapshots_stored_index(core_snapshots(core));
+    int64_t taken_ms = snapshots_taken_ms(core_snapshots(core));
     if (taken_ms != 0) {
         response->snapshot_time = proto_time_to(&description->taken, taken_ms);
     }
-    if (fetching_progress_get(core->fetching, &progress)) {
+    if (fetching_progress_get(core_fetching(core), &progress)) {
         Holdfast__V1__Fetching *fetching = &description->fetching;
         holdfast__v1__fetching__init(fetching);
         fetching->from_node_id = progress.peer_id;
@@ -79,10 +79,10 @@ void snapshot_service_describe(const struct core *core, struct snapshot_descript
 
 void snapshot_service_log(struct snapshot_seen *seen, const struct core *core)
 {
-    uint64_t stored_index = snapshots_stored_index(core->snapshots);
+    uint64_t stored_index = snapshots_stored_index(core_snapshots(core));
     struct fetching_progress progress;
     struct fetching_installed installed;
-    bool fetches = fetching_progress_get(core->fetching, &progress);
+    bool fetches = fetching_progress_get(core_fetching(core), &progress);
     if (fetches &&
         (progress.index != seen->fetched_index || progress.peer_id != seen->fetched_from)) {
         log_info("fetching", LOG_NUMBER("index", progress.index),
@@ -94,7 +94,7 @@ void snapshot_service_log(struct snapshot_seen *seen, const struct core *core)
                  LOG_TEXT("message", "auditing the received copy before it replaces the state"));
         seen->audit_count = progress.audit_count;
     }
-    if (fetching_installed_get(core->fetching, &installed) &&
+    if (fetching_installed_get(core_fetching(core), &installed) &&
         installed.count != seen->installed_count) {
         log_info("installed", LOG_NUMBER("index", installed.index),
                  LOG_NUMBER("from", installed.peer_id), LOG_NUMBER("bytes", installed.bytes),
@@ -102,7 +102,7 @@ void snapshot_service_log(struct snapshot_seen *seen, const struct core *core)
         seen->installed_count = installed.count;
     } else if (stored_index != seen->index) {
         log_debug("snapshot", LOG_NUMBER("index", stored_index),
-                  LOG_NUMBER("log_begins", log_store_first_index(core->log)));
+                  LOG_NUMBER("log_begins", log_store_first_index(core_log(core))));
     }
     seen->index = stored_index;
     seen->fetched_index = fetches ? progress.index : 0;

@@ -36,7 +36,7 @@ static void on_applied(struct proposal *proposal)
     Google__Protobuf__Timestamp previous;
     Google__Protobuf__Timestamp now;
     response.previous_time = proto_time_to(&previous, confirm->change.from_ms);
-    response.ledger_time = proto_time_to(&now, confirm->requests->core->applier.facts.time_ms);
+    response.ledger_time = proto_time_to(&now, core_facts(confirm->requests->core)->time_ms);
     response.unchanged = confirm->change.to_ms == confirm->change.from_ms;
     response.log_index = confirm->log_index;
     requests_reply(confirm->call, &response.base);
@@ -101,7 +101,7 @@ void time_service_confirm(void *context, struct rpc_call *call, struct bytes mes
     }
     struct confirm_call *confirm = memory_alloc(sizeof *confirm);
     *confirm = (struct confirm_call){.proposal = {.ops = &ops}, .requests = requests, .call = call};
-    core_fill_raise_version(&confirm->proposal, requests->core->applier.facts.version);
+    core_fill_raise_version(&confirm->proposal, core_ledger_version(requests->core));
     if (!propose(confirm, expected_ms)) {
         buffer_free(&confirm->proposal.data);
         free(confirm);

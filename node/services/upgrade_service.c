@@ -40,7 +40,7 @@ static void on_result(struct proposal *proposal, const struct ledger_result *res
 static void on_applied(struct proposal *proposal)
 {
     struct raise_call *raise = (struct raise_call *)proposal;
-    unsigned version = raise->requests->core->applier.facts.version;
+    unsigned version = core_ledger_version(raise->requests->core);
     if (raise->verdict == LEDGER_OK) {
         Holdfast__V1__RaiseLedgerVersionResponse response =
             HOLDFAST__V1__RAISE_LEDGER_VERSION_RESPONSE__INIT;
@@ -104,7 +104,7 @@ static unsigned default_target_version(const struct core *core)
     unsigned known = core_version_supported_by_all(core);
     /* Every member supports the cluster's current version, so a lower result can only mean
      * "unknown". */
-    return known >= core->applier.facts.version ? known : core->config.ledger_version_known;
+    return known >= core_ledger_version(core) ? known : core_config(core)->ledger_version_known;
 }
 
 void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes message)

@@ -151,7 +151,7 @@ static void clear_refuted_damage(const struct verify *verify)
     bool has_sound_files =
         verify->audit.ok && verify->damage_count == 0 && verify->scan_error.text[0] == '\0';
     if (!has_sound_files || !verify->was_state_damaged || !core_is_working(core) ||
-        core_is_halted(core) || verify->scan.plan.state_generation != core->state_generation) {
+        core_is_halted(core) || verify->scan.plan.state_generation != core_state_generation(core)) {
         return;
     }
     if (result->violation_count == 0) {
@@ -217,7 +217,7 @@ static void audit_ended(struct audit *audit)
     if (audit->ok) {
         verify->service->audited_ms = build_wall_ms();
         verify->service->violations = audit->result.violation_count;
-        verify->service->audited_generation = audit->core->state_generation;
+        verify->service->audited_generation = core_state_generation(audit->core);
     }
     verify->is_auditing = false;
     end_if_done(verify);
@@ -229,7 +229,7 @@ static void continue_scan(struct verify *verify)
     if (disk_scan_is_finished(&verify->scan)) {
         return;
     }
-    if (verify->is_cancelled || atomic_load(&verify->service->requests->core->audits_stopped)) {
+    if (verify->is_cancelled || audits_are_stopped(verify->service->requests->core)) {
         error_set(&verify->scan_error, "the disk scan was interrupted");
         return;
     }
@@ -256,7 +256,7 @@ static void scan_stepped(struct disk_scan *scan)
 static void on_call_cancelled(void *context, struct rpc_call *call)
 {
     struct verify *verify = context;
-    if (verify->service->requests->core->waiting_audit == &verify->audit) {
+    if (audit_is_waiting(&verify->audit)) {
         verify->is_cancelled = true;
         audit_cancel(&verify->audit);
         return;

@@ -31,7 +31,8 @@ static void write_process(const struct metrics *metrics, struct metrics_text *te
     metric_begin(text, METRIC_GAUGE, "holdfast_build_info",
                  "Version and identity of this node; always 1.");
     metric_label(text, "version", HOLDFAST_VERSION);
-    metric_label(text, "cluster", cluster_id_text(cluster_id, metrics->peers->core->cluster_id));
+    metric_label(text, "cluster",
+                 cluster_id_text(cluster_id, core_cluster_id(metrics->peers->core)));
     metric_label(text, "node", id);
     metric_number(text, 1);
     process_write_metrics(text, metrics->started_ms);
@@ -172,11 +173,11 @@ static void write_disk(const struct metrics *metrics, struct metrics_text *text)
     const struct core *core = metrics->peers->core;
     struct error why;
     uint64_t free_bytes;
-    int64_t snapshot_ms = snapshots_taken_ms(core->snapshots);
+    int64_t snapshot_ms = snapshots_taken_ms(core_snapshots(core));
     metric_gauge(text, "holdfast_log_bytes", "Size of the Raft log on disk.",
-                 log_store_disk_bytes(core->log));
+                 log_store_disk_bytes(core_log(core)));
     metric_gauge(text, "holdfast_log_entries", "Number of entries in the Raft log.",
-                 log_store_last_index(core->log) + 1 - log_store_first_index(core->log));
+                 log_store_last_index(core_log(core)) + 1 - log_store_first_index(core_log(core)));
     const struct durations writes = log_writer_times(metrics->log_writer);
     metric_begin(text, METRIC_HISTOGRAM, "holdfast_log_write_duration_seconds",
                  "Duration of Raft log writes, including the sync to disk.");
@@ -187,14 +188,14 @@ static void write_disk(const struct metrics *metrics, struct metrics_text *text)
         (int64_t)stall_report_ms(core));
     metric_counter(text, "holdfast_disk_resignations_total",
                    "Times this node gave up leadership because its disk was stalled or slow.",
-                   replica_resignations(core->replica) + core->leadership.state_step_downs);
+                   core_step_downs(core));
     metric_gauge(text, "holdfast_snapshot_index",
                  "Log index of the last snapshot; 0 if there is none.",
-                 snapshots_stored_index(core->snapshots));
+                 snapshots_stored_index(core_snapshots(core)));
     metric_gauge_ms(text, "holdfast_snapshot_timestamp_seconds",
                     "Unix time at which this process last took or received a snapshot; 0 if never.",
                     snapshot_ms);
-    if (disk_watch_free_bytes(core->disk_watch, &free_bytes)) {
+    if (disk_watch_free_bytes(core_disk_watch(core), &free_bytes)) {
         metric_gauge(text, "holdfast_disk_free_bytes",
                      "Free space on the file system of the data directory.", free_bytes);
     }
@@ -204,7 +205,7 @@ static void write_disk(const struct metrics *metrics, struct metrics_text *text)
     metric_gauge(text, "holdfast_refuses_commands",
                  "1 if this node rejects commands, or would as leader. Status reports the reason.",
                  peers_is_cut_off(metrics->peers, &why) ||
-                     disk_watch_refuses(core->disk_watch, &why));
+                     disk_watch_refuses(core_disk_watch(core), &why));
     metric_gauge(text, "holdfast_split_brain",
                  "1 if this node is in contact with another running cluster of the same history.",
                  fence_split_brain(&metrics->peers->fence, core_now_ms(core), &why));
@@ -213,17 +214,17 @@ static void write_disk(const struct metrics *metrics, struct metrics_text *text)
 static void write_state(const struct metrics *metrics, struct metrics_text *text)
 {
     const struct core *core = metrics->peers->core;
-    const struct ledger_facts *facts = &core->applier.facts;
+    const struct ledger_facts *facts = core_facts(core);
     char clock_warning[CLOCK_WARNING_BYTES];
     struct digests_status digests;
     core_clock_warning(core, clock_warning);
-    digests_status_get(core->digests, &digests);
+    digests_status_get(core_digests(core), &digests);
     metric_gauge(text, "holdfast_clock_wrong",
                  "1 if this node has a clock problem. Status reports the details.",
                  clock_warning[0] != '\0');
     /* The untyped pointer refers to a state_db (see env_open_state). It is NULL if the database was
      * too damaged to open. */
-    const struct state_db *db = core->applier.state.state;
+    const struct state_db *db = core_state_store(core)->state;
     metric_gauge(text, "holdfast_state_bytes", "Size of the state database on disk.",
                  db != NULL ? state_db_file_bytes(db) : 0);
     metric_gauge(text, "holdfast_state_compaction_pending_bytes",
@@ -249,7 +250,7 @@ static void write_state(const struct metrics *metrics, struct metrics_text *text
                     "Offset of ledger time from the voters' wall clocks; positive if it is ahead.",
                     -core_wall_offset_ms(core));
     metric_gauge(text, "holdfast_ledger_version", "Current ledger version.", facts->version);
-    int64_t confirmed_age_ms = core->env.wall_ms(core->env.context) - facts->oldest_confirmed_ms;
+    int64_t confirmed_age_ms = core_wall_ms(core) - facts->oldest_confirmed_ms;
     metric_gauge_ms(text, "holdfast_oldest_confirmed_order_age_seconds",
                     "Time since the oldest open confirmed order was confirmed; 0 if there is none.",
                     facts->oldest_confirmed_ms != 0 && confirmed_age_ms > 0 ? confirmed_age_ms : 0);
@@ -268,7 +269,7 @@ static void write_state(const struct metrics *metrics, struct metrics_text *text
         digests.compared_index);
     metric_gauge(text, "holdfast_audit_violations",
                  "Invariant violations found by the last audit of this node's state.",
-                 metrics->verify->audited_generation == metrics->peers->core->state_generation
+                 metrics->verify->audited_generation == core_state_generation(metrics->peers->core)
                      ? metrics->verify->violations
                      : 0);
     metric_gauge_ms(text, "holdfast_audit_timestamp_seconds",
@@ -311,28 +312,28 @@ static void write_damage(const struct metrics *metrics, struct metrics_text *tex
                  "1 if the node has damage of this kind that is not repaired yet.");
     write_by_damage_kind(is_damaged, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_damage_found_total", "Times damage was found.");
-    write_by_damage_kind(core->damages.found, text);
+    write_by_damage_kind(core_damages(core)->found, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_damage_repaired_total",
                  "Times damage was repaired.");
-    write_by_damage_kind(core->damages.repaired, text);
+    write_by_damage_kind(core_damages(core)->repaired, text);
     metric_gauge(text, "holdfast_possible_loss",
                  "1 if this node has voted on an older copy of its data directory, so that "
                  "acknowledged writes may be lost.",
-                 core->log_tail.has_possible_loss);
+                 core_log_tail(core)->has_possible_loss);
     metric_gauge(text, "holdfast_digest_mismatch",
                  "1 if the records of this node do not match their digest.",
                  damage_is_mismatch(core));
     metric_counter(text, "holdfast_digest_mismatches_total",
                    "Times the records were found not to match their digest.",
-                   core->damages.mismatches);
+                   core_damages(core)->mismatches);
     metric_counter(
         text, "holdfast_digest_audits_total",
         "Comparisons of all records with their digest, by the scrubber or a verification.",
-        core->digest_audits.completed);
+        core_digest_audits(core)->completed);
     metric_gauge_ms(
         text, "holdfast_digest_audit_timestamp_seconds",
         "When this process last compared all records with their digest; Unix time, 0 if never.",
-        core->digest_audits.completed_ms);
+        core_digest_audits(core)->completed_ms);
     metric_counter(text, "holdfast_scrub_read_bytes_total", "Bytes that the scrubber has read.",
                    metrics->scrubber->read_bytes +
                        atomic_load(&metrics->scrubber->audits.read_bytes));
@@ -376,7 +377,7 @@ static void write_kinds(const uint64_t counts[HISTORY_KINDS], bool (*includes)(i
 
 static void write_stock_and_orders(const struct metrics *metrics, struct metrics_text *text)
 {
-    const struct applied_tally *tally = &metrics->peers->core->applier.tally;
+    const struct applied_tally *tally = &core_applier(metrics->peers->core)->tally;
     const struct hot_sku *hot;
     size_t hot_count = hot_skus_get(admission_hot_skus(metrics->ledger->admission), &hot);
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_changes_total",
@@ -423,23 +424,23 @@ static void write_queues(const struct metrics *metrics, struct metrics_text *tex
     transport_statistics_get(metrics->peers->transport, &peers);
     metric_gauge(text, "holdfast_waiting_commands",
                  "Commands waiting for their log entry to be applied.",
-                 proposer_waiting(core->proposer));
+                 proposer_waiting(core_proposer(core)));
     metric_gauge(text, "holdfast_waiting_commands_limit", "Maximum number of pending commands.",
                  LIMIT_WAITING_COMMANDS);
     metric_counter(
         text, "holdfast_queue_timeouts_total",
         "Calls that timed out while they waited for this leader to apply their commands.",
-        proposer_timeouts(core->proposer));
+        proposer_timeouts(core_proposer(core)));
     metric_counter(
         text, "holdfast_queue_overtakes_total",
         "Calls that an overloaded leader served before an older reservation of the same caller.",
-        proposer_overtakes(core->proposer));
+        proposer_overtakes(core_proposer(core)));
     metric_gauge(text, "holdfast_apply_backlog_entries",
                  "Entries that were committed about a second ago or earlier, and that this node "
                  "has not applied.",
                  fitness_backlog(core));
     metric_gauge(text, "holdfast_waiting_reads", "Reads waiting for a response.",
-                 reads_waiting(core->reads));
+                 reads_waiting(core_reads(core)));
     metric_gauge(text, "holdfast_waiting_reads_limit", "Maximum number of pending reads.",
                  LIMIT_WAITING_READS);
     metric_gauge(text, "holdfast_peer_queued_bytes", "Bytes queued for sending to other nodes.",
@@ -460,7 +461,7 @@ static void write_slow_work(const struct requests *requests, struct metrics_text
                  "Work that the main thread gave up and repeated because it waited for disk reads, "
                  "by kind: entry, read or permission_check.");
     metric_label(text, "kind", "entry");
-    metric_number(text, requests->core->applier.tally.slow_entries);
+    metric_number(text, core_applier(requests->core)->tally.slow_entries);
     metric_label(text, "kind", "read");
     metric_number(text, requests->slow_reads);
     metric_label(text, "kind", "permission_check");
@@ -476,7 +477,7 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
 {
     struct replica_status status;
     struct metrics_text text = metrics_text_begin(out);
-    replica_status_get(metrics->peers->core->replica, &status);
+    replica_status_get(core_replica(metrics->peers->core), &status);
     write_process(metrics, &text);
     write_raft(metrics, &status, &text);
     write_members(metrics, &status, &text);

@@ -11,22 +11,22 @@
 
 uint64_t stall_report_ms(const struct core *core)
 {
-    uint64_t log_ms = replica_stalled_ms(core->replica);
+    uint64_t log_ms = replica_stalled_ms(core_replica(core));
     return log_ms != 0 ? log_ms : fitness_state_stalled_ms(core);
 }
 
 bool stall_report_describe(const struct core *core, struct error *message)
 {
     uint64_t stalled_ms = stall_report_ms(core);
-    if (replica_stalled_ms(core->replica) != 0) {
+    if (replica_stalled_ms(core_replica(core)) != 0) {
         error_set(message,
                   "a write to %s has been pending for %" PRIu64 " s; check the disk" OR_PAUSE,
-                  data_directory_log_path(core->directory), stalled_ms / 1000);
+                  data_directory_log_path(core_directory(core)), stalled_ms / 1000);
     } else if (stalled_ms != 0) {
         error_set(message,
                   "the state has applied no entry for %" PRIu64
                   " s, although another voter has; check the disk of %s" OR_PAUSE,
-                  stalled_ms / 1000, core->config.data);
+                  stalled_ms / 1000, core_config(core)->data);
     }
     return stalled_ms != 0;
 }
@@ -50,7 +50,7 @@ static const char *reason_text(enum step_down_reason reason)
 
 void stall_report_describe_step_down(const struct core *core, struct error *message)
 {
-    const struct step_down *last = &core->fitness.last_step_down;
+    const struct step_down *last = fitness_last_step_down(core);
     uint64_t age_ms = core_now_ms(core) - last->at_ms;
     if (last->reason != STEP_DOWN_NONE && age_ms < STEP_DOWN_REPORT_MS) {
         error_set(message, "node %" PRIu64 " gave up leadership %" PRIu64 " s ago, because %s",
@@ -61,11 +61,11 @@ void stall_report_describe_step_down(const struct core *core, struct error *mess
 void stall_report_log(struct stall_report *report, const struct core *core)
 {
     struct error message;
-    const struct step_down *last = &core->fitness.last_step_down;
+    const struct step_down *last = fitness_last_step_down(core);
     const struct stall_report now = {
         .is_stalled = stall_report_describe(core, &message),
-        .resignations = replica_resignations(core->replica),
-        .step_down_ms = last->node_id == core->config.id ? last->at_ms : report->step_down_ms,
+        .resignations = replica_resignations(core_replica(core)),
+        .step_down_ms = last->node_id == core_node_id(core) ? last->at_ms : report->step_down_ms,
     };
     if (now.is_stalled && !report->is_stalled) {
         log_error("disk-stalled", LOG_TEXT("message", message.text));

@@ -41,7 +41,7 @@ void stock_census_refresh(struct stock_census *census, struct core *core)
     /* Long reads from clients take priority. If one is running, a later metrics scrape starts the
      * count. */
     if (census->is_running || !core_is_working(core) || !core_can_serve(core) ||
-        core->view_read_counts[VIEW_LONG_READ] > 0 || core_now_ms(core) < census->due_ms) {
+        view_reads_running(core, VIEW_LONG_READ) > 0 || core_now_ms(core) < census->due_ms) {
         return;
     }
     census->read.run = count_levels;

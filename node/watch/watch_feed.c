@@ -35,7 +35,7 @@ static bool send_event(struct watch *watch, struct ledger_position next, bool ch
                        const char *expiring, struct bytes event)
 {
     struct watches *watches = watch->watches;
-    const struct watch_position position = {watch->requests->core->cluster_id, next, expiring,
+    const struct watch_position position = {core_cluster_id(watch->requests->core), next, expiring,
                                             change_sent};
     Holdfast__V1__WatchEvent head = HOLDFAST__V1__WATCH_EVENT__INIT;
     buffer_clear(&watches->position);
@@ -88,7 +88,7 @@ static bool send_change(struct watch *watch, const struct watch_change *change)
 static enum watch_feed_result feed_changes(struct watch *watch, struct error *error)
 {
     struct requests *requests = watch->requests;
-    struct ledger *ledger = requests->core->applier.ledger;
+    struct ledger *ledger = core_ledger(requests->core);
     struct watch_batch *batch = &watch->watches->batch;
     uint64_t applied_index = core_applied_index(requests->core);
     if (watch->next.index > applied_index) {
@@ -182,7 +182,7 @@ static enum watch_feed_result feed_holds(struct watch *watch, struct error *erro
         .expires_before_ms = core_ledger_time_ms(requests->core) + watch->expiring_lead_ms,
     };
     arena_reset(&requests->arena);
-    bool listed = ledger_list_orders(requests->core->applier.ledger, &filter,
+    bool listed = ledger_list_orders(core_ledger(requests->core), &filter,
                                      page_token_decode(&requests->arena, watch->examined),
                                      visit_hold, &hold_scan, &resume_cursor, error);
     bool has_more = resume_cursor.len > 0 || hold_scan.is_paused;

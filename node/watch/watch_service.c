@@ -53,7 +53,7 @@ static bool refuse_position(const struct watch *watch, const char *why)
 {
     const struct core *core = watch->requests->core;
     struct buffer advice = {0};
-    watch_position_write_advice(&advice, core->cluster_id, core->applier.ledger);
+    watch_position_write_advice(&advice, core_cluster_id(core), core_ledger(core));
     rpc_call_fail(watch->call, RPC_OUT_OF_RANGE, "%s. %s", why, (const char *)advice.data);
     buffer_free(&advice);
     return false;
@@ -63,7 +63,7 @@ static bool refuse_position(const struct watch *watch, const char *why)
  * from ledger version 1 that have not been added to the change feed yet. */
 static bool refuse_purged(const struct watch *watch)
 {
-    return refuse_position(watch, ledger_has_unplaced_changes(watch->requests->core->applier.ledger)
+    return refuse_position(watch, ledger_has_unplaced_changes(core_ledger(watch->requests->core))
                                       ? "The changes after this position are not available yet"
                                       : "The changes after this position have been purged");
 }
@@ -75,14 +75,14 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
                                   const struct ledger_position *oldest)
 {
     const struct core *core = watch->requests->core;
-    const struct ledger_timeline *timeline = &core->applier.timeline;
+    const struct ledger_timeline *timeline = core_timeline(core);
     const struct ledger_position first_lost = {timeline->branch_index + 1, 0};
     bool is_predecessor =
-        timeline->id == core->cluster_id && timeline->predecessor_id == from.cluster_id;
+        timeline->id == core_cluster_id(core) && timeline->predecessor_id == from.cluster_id;
     struct buffer why = {0};
     buffer_printf(&why,
                   "The position belongs to cluster %016" PRIx64 ", but this is cluster %016" PRIx64,
-                  from.cluster_id, core->cluster_id);
+                  from.cluster_id, core_cluster_id(core));
     if (is_predecessor) {
         buffer_printf(&why, ", which was restored from it at log index %" PRIu64,
                       timeline->branch_index);
@@ -98,7 +98,7 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
      * same position under this cluster's id. */
     if (is_predecessor && !has_lost_changes && !ledger_position_is_before(from.next, *oldest)) {
         buffer_printf(&why, ". No change before the position was lost. To continue, use position ");
-        from.cluster_id = core->cluster_id;
+        from.cluster_id = core_cluster_id(core);
         watch_position_write(&why, &from);
         rpc_call_fail(watch->call, RPC_OUT_OF_RANGE, "%s", (const char *)why.data);
     } else {
@@ -128,7 +128,7 @@ static bool set_start_position(struct watch *watch, const struct ledger_position
         rpc_call_fail(watch->call, RPC_INVALID_ARGUMENT, "position: %s", error.text);
         return false;
     }
-    if (from.cluster_id != core->cluster_id) {
+    if (from.cluster_id != core_cluster_id(core)) {
         return refuse_other_timeline(watch, from, oldest);
     }
     if (ledger_position_is_before(end, from.next)) {
@@ -153,7 +153,7 @@ static bool set_start_position(struct watch *watch, const struct ledger_position
 static bool refuse_if_unindexed(const struct watch *watch)
 {
     if (!watch->request->from_oldest ||
-        !ledger_has_unplaced_changes(watch->requests->core->applier.ledger)) {
+        !ledger_has_unplaced_changes(core_ledger(watch->requests->core))) {
         return false;
     }
     rpc_call_fail(watch->call, RPC_FAILED_PRECONDITION,
@@ -165,12 +165,12 @@ static bool refuse_if_unindexed(const struct watch *watch)
 /* Refuses the call and returns true if the ledger version is too low for the change feed. */
 static bool refuse_if_version_1(const struct requests *requests, struct rpc_call *call)
 {
-    if (requests->core->applier.facts.version >= FEATURE_CHANGE_FEED) {
+    if (core_ledger_version(requests->core) >= FEATURE_CHANGE_FEED) {
         return false;
     }
     if (core_can_serve(requests->core)) {
         struct error error;
-        version_refuse(&error, "Watch", FEATURE_CHANGE_FEED, requests->core->applier.facts.version);
+        version_refuse(&error, "Watch", FEATURE_CHANGE_FEED, core_ledger_version(requests->core));
         rpc_call_fail(call, RPC_FAILED_PRECONDITION, "%s", error.text);
     } else {
         rpc_call_fail(call, RPC_UNAVAILABLE,
@@ -194,7 +194,7 @@ static bool on_read_ready(struct state_read *read, struct error *error)
 {
     struct watch *watch = (struct watch *)read;
     struct watches *watches = watch->watches;
-    struct ledger_position oldest = ledger_oldest_change(watch->requests->core->applier.ledger);
+    struct ledger_position oldest = ledger_oldest_change(core_ledger(watch->requests->core));
     (void)error;
     if (!is_authorized(watch->requests, watch->call, watch->request) ||
         refuse_if_version_1(watch->requests, watch->call) || refuse_if_unindexed(watch) ||
@@ -275,7 +275,7 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
         .request = request,
         .expiring_lead_ms = expiring_lead_ms,
     };
-    if (!requests->core->is_fenced && core_read(requests->core, &watch->read)) {
+    if (!core_is_fenced(requests->core) && core_read(requests->core, &watch->read)) {
         requests_flag_on_cancel(call, &watch->read.cancelled);
     } else {
         on_read_failed(&watch->read, READ_UNANSWERED);
@@ -324,7 +324,7 @@ static void feed(struct watch *watch)
 bool watch_service_has_work(const struct watches *watches)
 {
     struct requests *requests = watches->requests;
-    return watches->count > 0 && !applier_is_busy(&requests->core->applier) &&
+    return watches->count > 0 && !applier_is_busy(core_applier(requests->core)) &&
            (!TAILQ_EMPTY(&watches->reading) ||
             (!TAILQ_EMPTY(&watches->waiting) &&
              watches->seen_index != core_applied_index(requests->core)));
@@ -387,15 +387,15 @@ void watch_service_upkeep(struct watches *watches)
         end_unauthorized(requests, &watches->waiting);
         end_unauthorized(requests, &watches->full);
     }
-    if (requests->core->removed_index != 0) {
+    if (core_removed_index(requests->core) != 0) {
         why = "this node is no longer a member of the cluster";
-    } else if (requests->core->is_fenced) {
+    } else if (core_is_fenced(requests->core)) {
         why = "this node is fenced, because another cluster has replaced its cluster";
     } else if (!core_has_usable_state(requests->core)) {
         why = "the state of this node is being repaired";
     } else if (!core_state_age(requests->core, &age_ms) ||
-               age_ms >
-                   WATCH_PATIENCE_TIMEOUTS * (uint64_t)requests->core->config.election_timeout_ms) {
+               age_ms > WATCH_PATIENCE_TIMEOUTS *
+                            (uint64_t)core_config(requests->core)->election_timeout_ms) {
         why = "this node cannot confirm that it is up to date";
     }
     if (why != NULL) {

@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "core/core.h"
+#include "core/core_private.h"
 #include "daemon/log.h"
 #include "server/read_budget.h"
 

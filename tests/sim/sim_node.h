@@ -18,7 +18,7 @@
 #define TESTS_SIM_NODE_H
 
 #include "checks.h"
-#include "core/core.h"
+#include "core/core_private.h"
 #include "core/log_queue.h"
 #include "plan.h"
 #include "sim_clock.h"

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "build.h"
+#include "core/core_private.h"
 #include "core/time/ledger_clock.h"
 #include "scrub/scrubber.h"
 #include "state/id_filter.h"

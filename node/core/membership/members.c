@@ -33,6 +33,7 @@
 
 #include "base/address.h"
 #include "base/planted.h"
+#include "core/core_private.h"
 
 static bool is_member(const struct core *core, uint64_t id)
 {

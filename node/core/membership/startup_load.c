@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/core_private.h"
+
 /* Discards the loaded entries from `index` on, because they were overwritten or are no longer in
  * the log. */
 static void discard_from(struct startup_load *found, uint64_t index)

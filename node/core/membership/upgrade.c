@@ -30,6 +30,7 @@
 #include <stdlib.h>
 
 #include "base/planted.h"
+#include "core/core_private.h"
 
 static unsigned version_supported_by(const struct core *core, uint64_t id)
 {

@@ -11,7 +11,7 @@
 
 #include "base/codec.h"
 #include "base/planted.h"
-#include "core/core.h"
+#include "core/core_private.h"
 
 #define NOTE_NAME "damage"
 

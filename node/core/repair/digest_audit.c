@@ -3,7 +3,7 @@
 
 #include <assert.h>
 
-#include "core/core.h"
+#include "core/core_private.h"
 #include "ledger/audit_options.h"
 
 void digest_audit_conclude(struct core *core, const struct ledger_audit *result)

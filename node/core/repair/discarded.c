@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "command_count.h"
-#include "core/core.h"
+#include "core/core_private.h"
 
 void discarded_report(struct core *core, uint64_t first_index, uint64_t last_index,
                       uint64_t snapshot_term)

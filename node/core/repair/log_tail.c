@@ -18,7 +18,7 @@
 #include <string.h>
 
 #include "base/phrases.h"
-#include "core/core.h"
+#include "core/core_private.h"
 
 const char *log_tail_possible_loss(const struct core *core)
 {

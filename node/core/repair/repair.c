@@ -14,6 +14,7 @@
 #include <stdio.h>
 
 #include "base/planted.h"
+#include "core/core_private.h"
 #include "repair_internal.h"
 
 /* A member is skipped for the current round after this many unanswered requests. */

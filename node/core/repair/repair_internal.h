@@ -3,6 +3,7 @@
 #define NODE_CORE_REPAIR_INTERNAL_H
 
 #include "core/core.h"
+#include "repair.h"
 
 struct repair_reply {
     enum repair_answer answer;

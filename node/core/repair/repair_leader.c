@@ -13,6 +13,7 @@
  * reduce availability, and neither does a mismatch that all members share.
  */
 #include "base/planted.h"
+#include "core/core_private.h"
 #include "repair_internal.h"
 
 /* The next three durations are counted in election timeouts. */

@@ -7,6 +7,7 @@
  * so that a new segment begins and a snapshot becomes possible.
  */
 #include "base/planted.h"
+#include "core/core_private.h"
 #include "repair_internal.h"
 
 /* Updates is_trimming and the repair status. If the state is being repaired too, the status

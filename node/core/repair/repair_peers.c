@@ -6,6 +6,7 @@
  * when the member reports the damage itself, because its next offer is then of a repaired state.
  * A member whose scrubber is off may never do that, so distrust also expires.
  */
+#include "core/core_private.h"
 #include "repair_internal.h"
 
 /* Distrust lasts this factor times config.checkpoint_kept_ms. */

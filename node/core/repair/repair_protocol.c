@@ -16,6 +16,7 @@
  * - {low 3, high 0} asks a member to audit its state. There is no reply.
  */
 #include "base/codec.h"
+#include "core/core_private.h"
 #include "repair_internal.h"
 
 static const struct hash128 copy_request_name = {.low = 1};

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 
 #include "base/codec.h"
-#include "core/core.h"
+#include "core/core_private.h"
 
 /* Each RocksDB table file gets an identity, so that a client can skip a file that it already has.
  * The file's last bytes are enough to identify it. The file never changes, and it ends with a

@@ -15,7 +15,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "core/core.h"
+#include "core/core_private.h"
 
 void checkpoint_server_offer(struct checkpoint_server *server, char *path, uint64_t index,
                              struct checkpoint_list *list)

@@ -15,7 +15,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "core/core.h"
+#include "core/core_private.h"
 #include "ledger/audit_options.h"
 #include "snapshots.h"
 #include "storage/checkpoint.h"

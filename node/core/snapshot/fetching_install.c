@@ -16,7 +16,7 @@
 #include <inttypes.h>
 
 #include "base/planted.h"
-#include "core/core.h"
+#include "core/core_private.h"
 #include "core/membership/incarnations.h"
 #include "fetching_internal.h"
 #include "snapshots.h"

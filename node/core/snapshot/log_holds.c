@@ -7,7 +7,7 @@
 
 #include <inttypes.h>
 
-#include "core/core.h"
+#include "core/core_private.h"
 
 void log_holds_set(struct core *core, uint64_t holder, uint64_t first_index)
 {

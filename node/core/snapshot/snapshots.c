@@ -23,7 +23,7 @@
 
 #include "base/planted.h"
 #include "checkpoint_server.h"
-#include "core/core.h"
+#include "core/core_private.h"
 #include "core/membership/incarnations.h"
 
 /* A request for a checkpoint expires after this time. A peer that still needs the checkpoint

@@ -28,6 +28,7 @@
 
 #include "base/phrases.h"
 #include "base/released.h"
+#include "core/core_private.h"
 
 enum { SPAN_BYTES = 32 };
 

@@ -11,7 +11,7 @@
 
 #include "cmocka_test.h"
 
-#include "core/core.h"
+#include "core/core_private.h"
 #include "core/log_queue.h"
 #include "sim_files.h"
 #include "sim_states.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/core.h"
+#include "core/core_private.h"
 #include "core/log_queue.h"
 #include "sim_files.h"
 #include "sim_state.h"

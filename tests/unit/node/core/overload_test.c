@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "core/core.h"
+#include "core/core_private.h"
 
 #define LINES_PER_MS   64
 #define ORDER_LINES    40
