@@ -18,8 +18,12 @@ from holdfast.v1 import ledger_pb2
 from cluster import Cluster
 
 sys.path.insert(0, str(harness.SOURCES / "tests" / "gateway"))
+sys.path.append(str(harness.SOURCES / "tests" / "clients"))
 import gateways
+import prepare
 import rocketmq_stand_in
+
+import tools  # prepare has put it on the path
 
 SKUS = ["mug", "plate"]  # what the C example sells
 PYTHON_CONSUMER = """
@@ -58,7 +62,8 @@ class ReleasedClients:
         shutil.copytree(
             released.built("tests/integration/stubs.stamp").with_name("stubs") / "holdfast" / "v1", package / "v1"
         )
-        self.python = ["env", f"PYTHONPATH={self.directory}", sys.executable, "-c"]
+        python = tools.python_with(*prepare.PYTHON_PACKAGES)
+        self.python = ["env", f"PYTHONPATH={self.directory}", python, "-c"]
         watch = [released.holdfast(), "watch", "--from-oldest", "--endpoints", cluster.endpoints]
         self.follow("json", *watch, "-o", "json")
         self.follow("table", *watch)
