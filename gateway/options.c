@@ -82,7 +82,7 @@ static const struct option_row rows[OPTION_COUNT] = {
                         .help = "address on which to serve gRPC and HTTP"},
     [OPTION_TLS] = {.name = "tls",
                     .value = "MODE",
-                    .default_text = "off",
+                    .default_text = "off on loopback",
                     .help =
                         "TLS for incoming connections: off, accept (TLS or plaintext) or require"},
     [OPTION_SERVER_CERT] =
@@ -693,7 +693,7 @@ enum exposure_outcome gateway_options_check_exposure(const struct gateway_option
     const struct exposure_rule rules[] = {
         {requires_client_certs(options) ? NULL : options->address, OPTION_ACCESS,
          "act with this gateway's roles", "on"},
-        {.option = OPTION_TLS}, /* optional, but a file may give it only one value */
+        {options->access ? options->address : NULL, OPTION_TLS, "intercept tokens", "require"},
     };
     return exposure_check(&options->raw_options, rules, sizeof rules / sizeof *rules, error);
 }

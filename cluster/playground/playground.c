@@ -237,6 +237,9 @@ static bool start_gateway(struct playground *playground, const char *program)
     struct error error;
     if (playground->has_access) {
         playground_access_append_gateway(&playground->admin, &options);
+        if (!playground->has_tls && is_published(&playground->layout)) {
+            buffer_printf(&options, " --tls off");
+        }
     } else if (playground->is_open) {
         buffer_printf(&options, " --access off");
     }

@@ -56,7 +56,9 @@ gateway:
   # A HorizontalPodAutoscaler. It needs the metrics server. The target is a percentage of the CPU request.
   autoscaling: {enabled: false, maxReplicas: 6, targetCPUUtilization: 70}
   tokenSecret: "" # key `token`: of a user with the roles sell and stock. Required with access control.
-  tlsSecret: "" # tls.crt and tls.key. Setting it makes the gateway require TLS from its clients.
+  # tls.crt and tls.key. Setting it makes the gateway require TLS from its clients. With access control, it is
+  # required, unless you set `options: {tls: "off"}` or tls.disabled.
+  tlsSecret: ""
   options: {} # of holdfast-gateway(8)
   envSecret: "" # environment variables, such as HOLDFAST_GATEWAY_BROKER_URL
   filesSecret: "" # mounted at /etc/holdfast/files, for options such as events and expiry-check-token-file

@@ -132,8 +132,17 @@ class Gateway(OpenPortsCase):
             ("--tls", "require", *files, "--client-certs", "none"),
         ):
             self.assert_refused((*gateway, *options), "this gateway's roles. Set `access = on`.* set `access = off`$")
-        for options in (("--access", "on"), ("--access", "off"), ("--tls", "require", *files)):
+        for options in (("--access", "off"), ("--tls", "require", *files)):
             self.assert_accepted((*gateway, *options))
+
+    def test_tokens_need_tls(self):
+        _, files = self.certificates("127.0.0.1")
+        gateway = (GATEWAY, "--address", "0.0.0.0:7060", "--access", "on")
+        for options in ((), files[:4]):
+            self.assert_refused((*gateway, *options), r"intercept tokens. Set `tls = require` \(.* set `tls = off`$")
+        self.assert_refused(gateway, "option tls is not set", environment={"HOLDFAST_GATEWAY_TLS": ""})
+        for mode in ("off", "accept", "require"):
+            self.assert_accepted((*gateway, *files[:4], "--tls", mode))
 
 
 class Recovery(OpenPortsCase):

@@ -45,6 +45,7 @@ class Addresses(OpenPortsCase):
                 (self.node(peer=address_on(host)), "tls"),
                 ((*self.node(client=address_on(host)), "--access", "on"), "tls"),
                 ((GATEWAY, "--address", address_on(host)), "access"),
+                ((GATEWAY, "--address", address_on(host), "--access", "on"), "tls"),
             ):
                 with self.subTest(command):
                     self.assert_refused(command, f"the option {option} is not set", START_AND_CHECK)
@@ -58,6 +59,17 @@ class Addresses(OpenPortsCase):
                 self.assertIn("Use --access on", self.warnings_of(gateway))
         node = (*self.node(address_on(INTERFACE)), "--access", "on", "--tls", "off")
         self.assertIn("Set --tls require", self.warnings_of(node))
+        gateway = (GATEWAY, "--address", address_on(INTERFACE), "--access", "on", "--tls", "off")
+        self.assertIn("Use --tls require", self.warnings_of(gateway))
+
+    def test_a_published_playground_with_tokens_starts_its_gateway(self):
+        log = WORK.new("log") / "log"
+        options = ("--dir", self.directory / "playground", "--listen", "0.0.0.0", "--access", "--gateway")
+        with log.open("w") as output:
+            process = harness.spawn([harness.HOLDFAST, "playground", *options], stdout=output, stderr=output)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.terminate)
+        wait_until(lambda: "ready:" in log.read_text(), log.read_text, 60)
 
     def test_a_name_for_loopback_needs_no_option(self):
         for host in ("local.test", "[::1]", "[::ffff:127.0.0.1]"):

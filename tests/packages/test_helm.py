@@ -72,6 +72,22 @@ class Rendering(harness.TestCase):
             off = [each["name"] for pod in pods for each in pod["containers"][0]["env"] if each.get("value") == "off"]
             self.assertCountEqual(off, ["HOLDFAST_TLS", "HOLDFAST_ACCESS", "HOLDFAST_GATEWAY_ACCESS"])
 
+    def test_a_gateway_that_takes_tokens_needs_a_certificate_or_a_statement(self):
+        def tls_of(values, **gateway):
+            objects = chart.render("holdfast", values | {"gateway": GATEWAY | {"tlsSecret": ""} | gateway})
+            (container,) = objects["Deployment", "holdfast-gateway"]["spec"]["template"]["spec"]["containers"]
+            return [each["value"] for each in container["env"] if each["name"] == "HOLDFAST_GATEWAY_TLS"]
+
+        for values, options in ((SECURED, {}), ({"tls": SECURED["tls"]}, {"access": "on"})):
+            with self.assertRaisesRegex(ValueError, 'Set gateway.tlsSecret;.* gateway.options.tls to "off"'):
+                tls_of(values, options=options)
+        with self.assertRaisesRegex(ValueError, "boolean"):  # what YAML makes of an unquoted off
+            tls_of(SECURED, options={"tls": False})
+        self.assertEqual(tls_of(SECURED, tlsSecret="gateway-tls"), ["require"])
+        self.assertEqual(tls_of(SECURED, options={"tls": "off"}), ["off"])
+        self.assertEqual(tls_of({"access": SECURED["access"]}), ["off"])
+        self.assertEqual(tls_of({"tls": SECURED["tls"]}), [])
+
     def test_bad_values_are_refused(self):
         for values, message in (
             ({"replicas": 0}, "replicas"),
@@ -85,7 +101,8 @@ class Rendering(harness.TestCase):
                 "requests.cpu",
             ),
             ({"tls": {"enabled": True}}, "enabled"),
-            (SECURED | {"gateway": {"enabled": True}}, "gateway.tokenSecret is not set"),
+            (SECURED | {"gateway": GATEWAY | {"tokenSecret": ""}}, "gateway.tokenSecret is not set"),
+            ({"gateway": GATEWAY | {"options": {"tls": "off"}}}, "gateway.options.tls is off. Remove one"),
             (SECURED | {"archive": ARCHIVE | {"tokenSecret": ""}}, "archive.tokenSecret is not set"),
             ({"archive": ARCHIVE | {"claimName": ""}}, "set archive.claimName"),
             ({"archive": ARCHIVE | {"destination": "/tmp/shop"}}, "archive.destination is"),

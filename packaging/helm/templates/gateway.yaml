@@ -10,6 +10,14 @@
 {{- fail "gateway.autoscaling needs gateway.resources.requests.cpu, because its target is a percentage of that request." }}
 {{- end }}
 {{- include "holdfast.checkOptions" (list . "holdfast-gateway" $gateway.options) }}
+{{- $hasAccess := or .Values.access.adminTokenSecret (eq (get $gateway.options "access" | toString) "on") }}
+{{- $lacksTLS := and $hasAccess (not $gateway.tlsSecret) (not (hasKey $gateway.options "tls")) }}
+{{- if and $lacksTLS (not .Values.tls.disabled) }}
+{{- fail "The gateway would take tokens in plaintext. Set gateway.tlsSecret; docs/operating/kubernetes.md shows how to create the Secret. To stay unencrypted on a network that you trust, set gateway.options.tls to \"off\", with the quotes in a values file." }}
+{{- end }}
+{{- if and $gateway.tlsSecret (eq (get $gateway.options "tls" | toString) "off") }}
+{{- fail "gateway.tlsSecret is set, and gateway.options.tls is off. Remove one of them." }}
+{{- end }}
 {{- if and $gateway.tlsSecret (get $gateway.options "client-ca") (ne (get $gateway.options "client-certs" | toString) "none") }}
 {{- fail "gateway.options.client-ca needs client-certs: none, because the readiness probe has no certificate." }}
 {{- end -}}
@@ -91,6 +99,8 @@ spec:
             - {name: HOLDFAST_GATEWAY_TLS, value: require}
             - {name: HOLDFAST_GATEWAY_SERVER_CERT, value: /etc/holdfast/tls/tls.crt}
             - {name: HOLDFAST_GATEWAY_SERVER_KEY, value: /etc/holdfast/tls/tls.key}
+            {{- else if $lacksTLS }}
+            - {name: HOLDFAST_GATEWAY_TLS, value: 'off'}
             {{- end }}
             {{- include "holdfast.options" (list "HOLDFAST_GATEWAY_" (omit $gateway.options "host-names")) | indent 12 }}
           ports:
