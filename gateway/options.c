@@ -687,6 +687,11 @@ static bool requires_client_certs(const struct gateway_options *options)
            !options->is_client_cert_optional;
 }
 
+static bool authenticates(const struct gateway_options *options)
+{
+    return options->access || requires_client_certs(options);
+}
+
 enum exposure_outcome gateway_options_check_exposure(const struct gateway_options *options,
                                                      struct error *error)
 {
@@ -695,12 +700,28 @@ enum exposure_outcome gateway_options_check_exposure(const struct gateway_option
          "act with this gateway's roles", "on"},
         {options->access ? options->address : NULL, OPTION_TLS, "intercept tokens", "require"},
     };
-    return exposure_check(&options->raw_options, rules, sizeof rules / sizeof *rules, error);
+    const struct raw_options *raw_options = &options->raw_options;
+    if (raw_options->value[OPTION_ACCESS] == NULL && !requires_client_certs(options) &&
+        !host_names_check_start(raw_options->value[OPTION_HOST_NAMES], options->address,
+                                options->address, error)) {
+        return EXPOSURE_REFUSED;
+    }
+    return exposure_check(raw_options, rules, sizeof rules / sizeof *rules, error);
+}
+
+bool gateway_options_check_reload(const struct gateway_options *running,
+                                  const struct gateway_options *fresh, struct error *error)
+{
+    const bool stays_open =
+        running->raw_options.value[OPTION_ACCESS] != NULL && !authenticates(fresh);
+    return authenticates(running) || stays_open ||
+           host_names_check_reload(fresh->raw_options.value[OPTION_HOST_NAMES], running->host_names,
+                                   error);
 }
 
 void gateway_options_warn_exposure(const struct gateway_options *options)
 {
-    if (!options->access && !requires_client_certs(options)) {
+    if (!authenticates(options)) {
         exposure_warn(
             options->address,
             "access control is off: any client that can reach this gateway can change stock. "

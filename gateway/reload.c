@@ -18,6 +18,7 @@ void gateway_reload(struct gateway *gateway, struct gateway_options *options, in
     struct gateway_options fresh;
     struct error error;
     if (gateway_options_read(&fresh, argc, argv, &error) == OPTIONS_RUN &&
+        gateway_options_check_reload(options, &fresh, &error) &&
         log_file_open(fresh.log_file, &error)) {
         /* Only these options can change at run time. Swapping leaves the old strings in `fresh`,
          * which is freed below. */

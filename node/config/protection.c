@@ -2,6 +2,7 @@
 #include "protection.h"
 
 #include "base/listening.h"
+#include "daemon/host_names.h"
 #include "option_table.h"
 #include "raft/entry.h"
 #include "storage/data_directory.h"
@@ -68,6 +69,14 @@ static bool check_credentials_are_used(const struct node_options *options, struc
         raw_options->where[options->admin_token != NULL ? OPTION_ADMIN_TOKEN : OPTION_JWT_KEYS]);
 }
 
+static bool check_host_names(const struct node_options *options, struct error *error)
+{
+    const struct raw_options *raw_options = &options->raw_options;
+    return raw_options->value[OPTION_ACCESS] != NULL ||
+           host_names_check_start(raw_options->value[OPTION_HOST_NAMES], options->client_address,
+                                  options->advertise_client, error);
+}
+
 /* The peer port always needs TLS. The client port needs it if tokens are sent to it. */
 static struct exposure_rule tls_rule(const struct node_options *options, const char *peer_address)
 {
@@ -89,7 +98,7 @@ enum exposure_outcome protection_check(const struct node_options *options,
     struct address_search search = {0};
     const char *peer_address =
         options->peer_address != NULL ? options->peer_address : listed_address;
-    if (!check_credentials_are_used(options, error)) {
+    if (!check_credentials_are_used(options, error) || !check_host_names(options, error)) {
         return EXPOSURE_REFUSED;
     }
     if (peer_address == NULL && options->raw_options.value[OPTION_TLS] == NULL) {
@@ -100,4 +109,13 @@ enum exposure_outcome protection_check(const struct node_options *options,
         tls_rule(options, peer_address),
     };
     return exposure_check(&options->raw_options, rules, sizeof rules / sizeof *rules, error);
+}
+
+bool protection_check_reload(const struct node_options *running, const struct node_options *fresh,
+                             struct error *error)
+{
+    const bool stays_open = running->raw_options.value[OPTION_ACCESS] != NULL && !fresh->access;
+    return running->access || stays_open ||
+           host_names_check_reload(fresh->raw_options.value[OPTION_HOST_NAMES], running->host_names,
+                                   error);
 }

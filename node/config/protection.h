@@ -12,5 +12,8 @@
  * node's peer address in the member list. If it is NULL, it is read from the data directory. */
 enum exposure_outcome protection_check(const struct node_options *options,
                                        const char *listed_address, struct error *error);
+/* Checks reloaded options against the access control that is in effect until a restart. */
+bool protection_check_reload(const struct node_options *running, const struct node_options *fresh,
+                             struct error *error);
 
 #endif

@@ -10,6 +10,7 @@
 #include "daemon/log_file.h"
 #include "daemon/reload.h"
 #include "identity.h"
+#include "protection.h"
 
 /* Swaps instead of copying, so that the old string is freed together with the fresh options. */
 static void swap_text(char **to, char **from)
@@ -56,7 +57,8 @@ void node_reload(struct node *node, struct node_options *options, int argc, char
     if (node->requests.is_stopping) {
         return; /* the node is shutting down, and the next start reads all options */
     }
-    if (read_again(&fresh, argc, argv, &error) && log_file_open(fresh.log_file, &error)) {
+    if (read_again(&fresh, argc, argv, &error) &&
+        protection_check_reload(options, &fresh, &error) && log_file_open(fresh.log_file, &error)) {
         apply_reloadable(options, &fresh);
         node_apply_options(node);
         reload_report(&options->raw_options, &fresh.raw_options, &fresh.warnings);

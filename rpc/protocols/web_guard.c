@@ -14,14 +14,12 @@
  * from programs pass these checks: they have neither Origin nor Sec-Fetch-Site, and their Host is
  * an address or a known name.
  *
- * Sources: fetch.spec.whatwg.org, "Origin header"; the W3C's "Fetch Metadata Request Headers"; for
- * names, RFC 6761, 6762 and 8375, ICANN's reservation of .internal, and its ban of names without a
- * dot (SAC053).
+ * Sources: fetch.spec.whatwg.org, "Origin header"; the W3C's "Fetch Metadata Request Headers".
  */
 #include <arpa/inet.h>
-#include <ctype.h>
 #include <strings.h>
 
+#include "base/host_name.h"
 #include "web_request.h"
 
 static const char *header_of(const struct rpc_call *call, const char *name)
@@ -69,41 +67,11 @@ static bool name_equals(struct bytes host, const char *name, size_t len)
     return host.len == len && strncasecmp((const char *)host.data, name, len) == 0;
 }
 
-static bool is_subdomain_of(struct bytes host, const char *name)
-{
-    size_t len = strlen(name);
-    return host.len > len && host.data[host.len - len - 1] == '.' &&
-           name_equals(bytes_of(host.data + host.len - len, len), name, len);
-}
-
 /* Returns whether the name is localhost or one of its subdomains (RFC 6761, section 6.3). */
 static bool is_localhost(struct bytes host)
 {
     return name_equals(host, "localhost", strlen("localhost")) ||
-           is_subdomain_of(host, "localhost");
-}
-
-static bool has_only_host_name_characters(struct bytes host)
-{
-    for (size_t i = 0; i < host.len; i++) {
-        if (!isalnum(host.data[i]) && strchr("-_.", host.data[i]) == NULL) {
-            return false;
-        }
-    }
-    return host.len > 0;
-}
-
-/* Returns whether the name can never exist in public DNS. Machines, containers and services use
- * such names internally, for example inventory-service or stock.shop.svc.cluster.local. */
-static bool is_private_name(struct bytes host)
-{
-    static const char *const domains[] = {"local", "internal", "localhost",
-                                          "test",  "svc",      "home.arpa"};
-    bool is_private = memchr(host.data, '.', host.len) == NULL;
-    for (size_t i = 0; i < sizeof domains / sizeof *domains; i++) {
-        is_private = is_private || is_subdomain_of(host, domains[i]);
-    }
-    return is_private && has_only_host_name_characters(host);
+           host_name_is_under(host, "localhost");
 }
 
 /* Returns whether the host is a loopback name or address. A remote browser cannot reach this server
@@ -138,16 +106,20 @@ static bool check_host(const struct rpc_call *call, struct call_refusal *why)
     struct bytes host = host_of(authority);
     /* Allow a missing host, an IP address, a private name or a configured name. A host in
      * brackets is meant to be an IPv6 address, so it never counts as a private name. */
-    if (host.len == 0 || is_address(host) || (authority[0] != '[' && is_private_name(host)) ||
+    if (host.len == 0 || is_address(host) || (authority[0] != '[' && host_name_is_private(host)) ||
         is_listed(host, registry->host_names)) {
         return true;
     }
     const char *option = registry->host_names_option;
-    return call_refuse(why, RPC_PERMISSION_DENIED,
-                       "the host name '%.*s' is not allowed (DNS rebinding protection); use the "
-                       "server's IP address%s%s",
-                       bytes_shown_len(host, 100), (const char *)host.data,
-                       option != NULL ? ", or add the name to " : "", option != NULL ? option : "");
+    return call_refuse(
+        why, RPC_PERMISSION_DENIED,
+        "the host name '%.*s' is not allowed (DNS rebinding protection); use the "
+        "server's IP address%s%s%s",
+        bytes_shown_len(host, 100), (const char *)host.data,
+        option != NULL ? ", or turn on --access, restart, and add the name to " : "",
+        option != NULL ? option : "",
+        option != NULL ? ". Without access control, anyone who reaches that name has full access"
+                       : "");
 }
 
 /* ---- origins ---- */

@@ -7,9 +7,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/address.h"
 #include "base/bytes.h"
+#include "base/host_name.h"
 #include "daemon/option_value.h"
 
 /* Drops a trailing dot, as the server does with the host of a request. */
@@ -66,4 +68,63 @@ char *host_names_of(const char *configured, const char *client_address, const ch
         buffer_free(&names);
     }
     return (char *)names.data;
+}
+
+static bool is_listed(const char *name, const char *names)
+{
+    const size_t len = strlen(name);
+    for (const char *at = names; *at != '\0'; at += *at == ',') {
+        const size_t listed_len = strcspn(at, ",");
+        if (listed_len == len && strncasecmp(at, name, len) == 0) {
+            return true;
+        }
+        at += listed_len;
+    }
+    return false;
+}
+
+/* Finds a name in `configured` that is neither private nor in `accepted`, a list from
+ * host_names_of. */
+static bool find_public(const char *configured, const char *accepted,
+                        char found[LIMIT_HOST_BYTES + 1])
+{
+    struct error validated_before;
+    char *names = host_names_of(configured, "", "", &validated_before);
+    char *rest = names;
+    *found = '\0';
+    for (char *name = strsep(&rest, ","); name != NULL && *found == '\0';
+         name = strsep(&rest, ",")) {
+        if (!host_name_is_private(bytes_of_string(name)) && !is_listed(name, accepted)) {
+            snprintf(found, LIMIT_HOST_BYTES + 1, "%s", name);
+        }
+    }
+    free(names);
+    return *found != '\0';
+}
+
+bool host_names_check_start(const char *configured, const char *client_address,
+                            const char *advertised, struct error *error)
+{
+    char name[LIMIT_HOST_BYTES + 1];
+    char *own = host_names_of(NULL, client_address, advertised, error);
+    const bool is_found = find_public(configured, own, name);
+    free(own);
+    return !is_found ||
+           error_set(error,
+                     "host-names lists the public name %.100s, and the option access is not set, "
+                     "so anyone who reaches that name could change stock. Set `access = on` (see "
+                     "docs/operating/security.md). To stay unprotected on a network that you "
+                     "trust, set `access = off`",
+                     name);
+}
+
+bool host_names_check_reload(const char *configured, const char *accepted, struct error *error)
+{
+    char name[LIMIT_HOST_BYTES + 1];
+    return !find_public(configured, accepted, name) ||
+           error_set(error,
+                     "host-names adds the public name %.100s, but access control is off, so anyone "
+                     "who reaches that name could change stock. Set the option access, and "
+                     "restart instead of reloading",
+                     name);
 }

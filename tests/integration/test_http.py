@@ -322,7 +322,7 @@ class Shop(HttpCase):
 
 class HostNames(harness.TestCase):
     def test_a_trailing_dot_is_ignored(self):
-        node = self.open_cluster(1, flags=("--host-names", "shop.example.com.")).nodes[0]
+        node = self.open_cluster(1, flags=("--host-names", "shop.example.com.", "--access", "off")).nodes[0]
         for host, status in (("shop.example.com", 200), ("shop.example.com.", 200), ("other.example.com.", 403)):
             with contextlib.closing(http.client.HTTPConnection(node.client_address, timeout=seconds(10))) as connection:
                 connection.request("GET", "/holdfast.v1.Cluster/Status", headers={"Host": host})

@@ -2,6 +2,8 @@
 """Options that would leave a node or a gateway open by accident are refused. Nothing here listens beyond loopback;
 test_open_ports_network.py does that in a network namespace."""
 
+import contextlib
+import http.client
 import json
 import re
 import shlex
@@ -9,6 +11,7 @@ import subprocess
 
 import harness  # isort: skip  (first: it finds grpcio and the stubs)
 from harness import BUILD, HOLDFASTD, WORK, seconds, wait_until
+from test_reload import Configured
 
 from cluster import new_address
 
@@ -143,6 +146,76 @@ class Gateway(OpenPortsCase):
         self.assert_refused(gateway, "option tls is not set", environment={"HOLDFAST_GATEWAY_TLS": ""})
         for mode in ("off", "accept", "require"):
             self.assert_accepted((*gateway, *files[:4], "--tls", mode))
+
+
+class PublicNames(OpenPortsCase):
+    """A proxy can publish a server that listens on loopback."""
+
+    NAMES = "host-names = stock, Shop.example.com.\n"
+
+    @contextlib.contextmanager
+    def running(self, command, text):
+        log = WORK.new("log") / "log"
+        config = self.config(text)
+        with log.open("w") as output:
+            process = harness.spawn([*command, *config], stderr=output)
+        try:
+            running = Configured(config[1], log, process)
+            wait_until(lambda: running.events("started") or process.poll() is not None, log.read_text, 20)
+            self.assertIsNone(process.poll(), log.read_text())
+            yield running
+        finally:
+            process.kill()
+            process.wait()
+
+    def ask(self, address):
+        with contextlib.closing(http.client.HTTPConnection(address, timeout=seconds(20))) as connection:
+            connection.request("GET", "/health", headers={"Host": "shop.example.com"})
+            reply = connection.getresponse()
+            return reply.status, reply.read().decode()
+
+    def test_a_start_needs_access(self):
+        for program in (self.node(), (GATEWAY,)):
+            refusal = "name Shop.example.com, .* Set `access = on`.* set `access = off`$"
+            self.assert_refused((*program, *self.config(self.NAMES)), refusal, ((), ("--check-config",)))
+            for value in ("on", "off"):
+                self.assert_accepted((*program, *self.config(self.NAMES), "--access", value))
+            self.assert_accepted((*program, "--host-names", "stock,localhost,stock.shop.svc,a.INTERNAL."))
+
+    def test_the_name_of_an_own_address_and_mandatory_certificates_need_no_access(self):
+        node = list(self.node())
+        node[node.index("--advertise-client") + 1] = "shop.example.com:7070"
+        self.assert_accepted((*node, *self.config(self.NAMES)))
+        _, files = self.certificates("127.0.0.1")
+        gateway = (GATEWAY, *self.config(self.NAMES), "--tls", "require", *files)
+        self.assert_accepted(gateway)
+        self.assert_refused((*gateway, "--client-certs", "none"), "option access is not set")
+
+    def test_a_reload_is_judged_by_the_running_access(self):
+        address = new_address()
+        for program in (self.node(address), (GATEWAY, "--address", address, "--endpoints", new_address())):
+            for before, after, is_applied in (
+                ("", "", False),
+                ("", "access = on\n", False),
+                ("", "access = off\n", False),
+                ("access = off\n", "access = on\n", False),
+                ("access = off\n", "access = off\n", True),
+                ("access = on\n", "access = on\n", True),
+            ):
+                with (
+                    self.subTest(program[0].name, before=before, after=after),
+                    self.running(program, before) as running,
+                ):
+                    self.assertRegex(self.ask(address)[1], "turn on --access, restart, and add the name")
+                    answer = running.reload(after + self.NAMES)
+                    self.assertEqual(self.ask(address)[0] != 403, is_applied, answer)
+                    if not is_applied:
+                        self.assertIn("restart instead of reloading", answer["message"])
+                        self.assertIn("host-names", running.reload(after + "host-names = stock\n")["changed"])
+
+    def test_a_name_that_is_in_effect_blocks_no_reload(self):
+        with self.running(self.node(), "access = off\n" + self.NAMES) as running:
+            self.assertEqual(running.reload("access = on\n" + self.NAMES)["needs_restart"], "access")
 
 
 class Recovery(OpenPortsCase):

@@ -130,7 +130,7 @@ class Reload(harness.TestCase):
         self.file = self.directory / "node.conf"
         self.log = self.directory / "holdfastd.log"
         self.set()
-        self.cluster = self.new_cluster(1, flags=("--config", self.file))
+        self.cluster = self.new_cluster(1, flags=("--config", self.file, "--access", "off"))
         self.cluster.start()
         self.node = self.cluster.nodes[0]
         self.running = Configured(self.file, self.log, self.node.process)
@@ -260,7 +260,7 @@ class ReloadOfAGateway(harness.TestCase):
     def test_all(self):
         directory = WORK.new("gateway")
         log, file = directory / "gateway.log", directory / "gateway.conf"
-        base = f"address = {new_address()}\nendpoints = {new_address()}\nlog-file = {log}\n"
+        base = f"address = {new_address()}\nendpoints = {new_address()}\nlog-file = {log}\naccess = off\n"
         file.write_text(base)
         process = harness.spawn([GATEWAY, "--config", file])
         self.addCleanup(process.wait)

@@ -80,7 +80,7 @@ static void unknown_names_are_refused(void **state)
     struct web_fixture *fixture = web_open(NULL);
     const char *answer = web_ask(fixture, GET, "Host: evil.example\r\n", "");
     assert_non_null(strstr(answer, "'evil.example'"));
-    assert_non_null(strstr(answer, "add the name to --host-names"));
+    assert_non_null(strstr(answer, "turn on --access, restart, and add the name to --host-names"));
     web_close(fixture);
 }
 
