@@ -86,7 +86,7 @@ struct broker_topology {
      * if it cannot. */
     void (*on_unmarked)(void *context, const char *message);
     /* Optional. The exchange to which the results of these events are published. On Kafka, earlier
-     * results tell lost offsets from a first start. */
+     * results tell lost offsets from a first start, and the connection logs its offsets. */
     const char *results_exchange;
     /* Required with on_shortened. Returns for how long after its execution an event is still
      * recognized as a duplicate. */

@@ -5,6 +5,7 @@ import itertools
 import json
 import pathlib
 import signal
+import subprocess
 import threading
 
 import gateways  # noqa: F401 - first: it finds the integration tests' modules
@@ -19,7 +20,7 @@ try:
 except ImportError:
     confluent_kafka = None
 
-JARS = CACHE / "kafka4"
+JARS = CACHE / "kafka4-tools"
 USER, PASSWORD = "shop", "s3cret"
 LIMITED_USER = "limited"  # may do only what an ACL allows
 # Java spends most of a test on its start: it compiles quickly rather than well, and does not check the classes of these jars.
@@ -189,6 +190,12 @@ class Broker:
         """Waits until the ACL for this topic, and with it all earlier ones, are in force."""
         client = confluent_kafka.Producer({**self.settings(), "sasl.username": LIMITED_USER})
         wait_until(lambda: topic in client.list_topics(timeout=seconds(5)).topics, f"{topic} is not visible")
+
+    def consumer_groups(self, *arguments):
+        """Runs kafka-consumer-groups."""
+        command = [*JAVA, "-cp", f"{JARS}/*", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", *arguments]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=seconds(120), check=False)
+        assert done.returncode == 0 and "Error" not in done.stdout, done
 
     def kill(self):
         self.process.kill()

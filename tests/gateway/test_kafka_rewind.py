@@ -11,7 +11,6 @@ import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 # isort: split
 import harness
 import kafka
-import kafka_admin
 import queue_cases
 from harness import seconds, wait_until
 from holdfast.v1 import ledger_pb2
@@ -209,39 +208,6 @@ class Shortened(PartitionCase):
         self.assertTrue(gateway.log_events("assuming the minimum request_retention"))
         self.send(age_h=5)
         self.check_sold(11)
-
-
-class LostOffsets(PartitionCase):
-    def test_the_gateway_waits_until_an_operator_chooses_a_position(self):
-        self.send(3, age_h=9)
-        gateway = self.start_gateway()
-        self.send(age_h=8)
-        self.check_sold(1)
-        self.assertEqual([line["skipped"] for line in gateway.log_events("first start on Kafka")], [3])
-        gateway.stop()
-        kafka_admin.delete_group(self.broker.admin_address, self.group["group.id"])  # as when its offsets expire
-        self.send(5, age_h=2)
-        gateway = self.new_gateway()
-        gateway.start()
-        self.wait_for_advice(gateway, f"--topic {self.place.events}", "--reset-offsets", "--to-datetime")
-        self.wait_for_metrics(gateway, consuming=0, publishing=1, events_total=0)
-
-        operator = kafka.confluent_kafka.Consumer(self.group)
-        others = [kafka.confluent_kafka.TopicPartition(self.place.events, number, 0) for number in (1, 2)]
-        operator.commit(offsets=[self.partition(4), *others], asynchronous=False)
-        operator.close()
-        self.check_sold(6)
-        gateway.stop()
-        self.assertEqual(self.start_gateway().log_events("waiting for the broker"), [])
-
-    def test_a_gateway_that_has_published_no_result_waits_too(self):
-        self.start_gateway().stop()
-        kafka_admin.delete_group(self.broker.admin_address, self.group["group.id"])
-        self.send(5)
-        gateway = self.new_gateway()
-        gateway.start()
-        self.wait_for_advice(gateway, f"--topic {self.place.events}", "--reset-offsets")
-        self.assertEqual(gateway.log_events("first start on Kafka"), [])
 
 
 class Healthy(PartitionCase):

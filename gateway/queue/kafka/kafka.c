@@ -24,6 +24,7 @@
 #include "kafka_address.h"
 #include "kafka_consumer.h"
 #include "kafka_login.h"
+#include "kafka_offset_log.h"
 #include "kafka_producer.h"
 #include "kafka_topics.h"
 #include "queue/broker_protocol.h"
@@ -85,6 +86,9 @@ static void *leave_group_and_free(void *context)
     if (kafka->expected != NULL) {
         rd_kafka_topic_partition_list_destroy(kafka->expected);
     }
+    if (kafka->logged != NULL) {
+        rd_kafka_topic_partition_list_destroy(kafka->logged);
+    }
     buffer_free(&kafka->pending_offsets);
     buffer_free(&kafka->name);
     free(kafka);
@@ -99,6 +103,7 @@ static void close_kafka(struct broker *broker)
     struct kafka *kafka = (struct kafka *)broker;
     pthread_t thread;
     struct timespec end;
+    kafka_offset_log_end(kafka);
     /* Destroy the producer first, so that it sends nothing after another gateway has taken over. */
     if (kafka->producer != NULL) {
         rd_kafka_purge(kafka->producer, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
@@ -218,7 +223,8 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
         }
     }
     if (!kafka_topics_create(kafka->consumer, topology, error) || !check_access(kafka, error) ||
-        !kafka_group_init(kafka->consumer, topology, &kafka->was_idle, error)) {
+        !kafka_group_init(kafka->consumer, topology, &kafka->was_idle, error) ||
+        (topology->results_exchange != NULL && !kafka_offset_log_begin(kafka, error))) {
         return false;
     }
     rd_kafka_resp_err_t status = rd_kafka_subscribe(kafka->consumer, kafka->topics);

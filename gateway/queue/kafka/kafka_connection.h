@@ -21,6 +21,8 @@ struct kafka {
     rd_kafka_topic_partition_list_t *topics; /* the subscribed topics */
     struct buffer pending_offsets; /* array of struct pending_offset, in order of receipt */
     rd_kafka_topic_partition_list_t *expected; /* for kafka_measure_gap; NULL until an assignment */
+    rd_kafka_topic_partition_list_t *logged;   /* for kafka_offset_log.h; NULL if none are */
+    uint64_t offset_log_due_ns;                /* on uv_hrtime's clock */
     uint64_t received_count;
     uint64_t acknowledged;    /* the highest number that was acknowledged */
     bool is_assigned;         /* false during a rebalance, when no offset may be committed */

@@ -8,6 +8,7 @@
 
 #include "base/limits.h"
 #include "kafka_losses.h"
+#include "kafka_offset_log.h"
 #include "kafka_rewind.h"
 #include "kafka_topics.h"
 
@@ -72,6 +73,7 @@ void kafka_on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
     }
     if (is_assignment) {
         seek_past_received(kafka, partitions);
+        kafka_offset_log_add(kafka, partitions);
         if (kafka->expected != NULL) {
             rd_kafka_topic_partition_list_destroy(kafka->expected);
         }
@@ -384,6 +386,7 @@ enum broker_outcome kafka_receive(struct broker *broker, int timeout_ms,
     if (!commit_acknowledged(kafka, error) || !poll_consumer(kafka, timeout_ms, &message, error)) {
         return BROKER_LOST;
     }
+    kafka_offset_log_poll(kafka);
     if (kafka->producer != NULL) {
         rd_kafka_poll(kafka->producer, 0); /* also detect producer errors */
     }

@@ -229,10 +229,17 @@ bool kafka_topics_create(rd_kafka_t *handle, const struct broker_topology *topol
 
 /* ---- initializing a consumer group ---- */
 
-/* Returns all partitions of `topics` that exist according to the metadata. */
-static rd_kafka_topic_partition_list_t *partitions_of(const rd_kafka_topic_partition_list_t *topics,
-                                                      const rd_kafka_metadata_t *cluster_metadata)
+rd_kafka_topic_partition_list_t *
+kafka_list_partitions(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_t *topics,
+                      struct error *error)
 {
+    const rd_kafka_metadata_t *cluster_metadata;
+    rd_kafka_resp_err_t status =
+        rd_kafka_metadata(consumer, 1, NULL, &cluster_metadata, BROKER_TIMEOUT_MS);
+    if (status != 0) {
+        fail(error, "no response from Kafka", status);
+        return NULL;
+    }
     rd_kafka_topic_partition_list_t *all_partitions = rd_kafka_topic_partition_list_new(16);
     for (int i = 0; i < cluster_metadata->topic_cnt; i++) {
         const rd_kafka_metadata_topic_t *topic = &cluster_metadata->topics[i];
@@ -244,6 +251,7 @@ static rd_kafka_topic_partition_list_t *partitions_of(const rd_kafka_topic_parti
             }
         }
     }
+    rd_kafka_metadata_destroy(cluster_metadata);
     return all_partitions;
 }
 
@@ -369,11 +377,12 @@ static bool keep_chosen_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_l
         ok = (entry->err == 0 && entry->offset >= 0) ||
              error_refuse(
                  error, ERROR_PRECONDITION,
-                 "Kafka has lost the offsets of an earlier gateway. Set them with "
-                 "kafka-consumer-groups --reset-offsets --execute, and either --to-datetime "
-                 "with the time of the last result, or --to-latest to skip the waiting "
-                 "events. Missing: --group %s --topic %s",
-                 group, entry->topic);
+                 "Kafka has lost the offset of partition %d of topic %s. Write the last logged "
+                 "`Kafka offsets` to FILE, one per line, and run: kafka-consumer-groups "
+                 "--bootstrap-server BROKER --group %s --reset-offsets --from-file FILE --execute. "
+                 "If they are not exact, as after a crash, reconcile the last minute's events "
+                 "(docs/reference/brokers.md)",
+                 (int)entry->partition, entry->topic, group);
         rd_kafka_topic_partition_list_del(partitions, entry->topic, entry->partition);
     }
     rd_kafka_topic_partition_list_destroy(stored);
@@ -440,14 +449,13 @@ static void log_first_start(const rd_kafka_topic_partition_list_t *partitions, c
 static bool init_at_end(rd_kafka_t *consumer, const struct broker_topology *topology,
                         struct error *error)
 {
-    const rd_kafka_metadata_t *cluster_metadata;
-    rd_kafka_resp_err_t status =
-        rd_kafka_metadata(consumer, 1, NULL, &cluster_metadata, BROKER_TIMEOUT_MS);
-    if (status != 0) {
-        return fail(error, "no response from Kafka", status);
-    }
     rd_kafka_topic_partition_list_t *topics = kafka_subscribed_topics(topology);
-    rd_kafka_topic_partition_list_t *all_partitions = partitions_of(topics, cluster_metadata);
+    rd_kafka_topic_partition_list_t *all_partitions =
+        kafka_list_partitions(consumer, topics, error);
+    rd_kafka_topic_partition_list_destroy(topics);
+    if (all_partitions == NULL) {
+        return false;
+    }
     bool is_initialized = false;
     bool has_run = false;
     bool ok =
@@ -465,8 +473,6 @@ static bool init_at_end(rd_kafka_t *consumer, const struct broker_topology *topo
         }
     }
     rd_kafka_topic_partition_list_destroy(all_partitions);
-    rd_kafka_topic_partition_list_destroy(topics);
-    rd_kafka_metadata_destroy(cluster_metadata);
     return ok;
 }
 

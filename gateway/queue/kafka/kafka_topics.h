@@ -25,6 +25,11 @@ bool kafka_topics_create(rd_kafka_t *handle, const struct broker_topology *topol
  * which has the same name as the `queue` of `topology`. */
 rd_kafka_topic_partition_list_t *kafka_subscribed_topics(const struct broker_topology *topology);
 
+/* Returns the existing partitions of `topics`, or NULL on failure. The caller destroys the list. */
+rd_kafka_topic_partition_list_t *
+kafka_list_partitions(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_t *topics,
+                      struct error *error);
+
 /* Sets *is_denied if the user may not describe the topic, whether or not the topic exists. */
 bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
                            struct error *error);
