@@ -110,7 +110,8 @@ static bool start_sibling_check(struct node *node, struct error *error)
         .cluster_id = core_cluster_id(node->core),
         .predecessor_id = data_directory_predecessor(core_directory(node->core)),
         .start_index = core_applier(node->core)->timeline.start_index,
-        .listed_address = core_address(node->core),
+        .peer_address = node->options->advertise_peer != NULL ? node->options->advertise_peer
+                                                              : core_address(node->core),
         .is_replacement = node->peers.fence.is_replacement,
     };
     return sibling_check_start(&node->siblings, &config, error);

@@ -22,28 +22,34 @@ static uint64_t parse_id(const char *text)
     return strtoull(text, NULL, 16);
 }
 
+/* Restores of an archive descend from each other if the archiver has seen the first. A drill may
+ * run beside its predecessor. */
 static bool is_sibling(const struct sibling_check_config *own, uint64_t cluster_id,
                        uint64_t predecessor_id)
 {
-    return predecessor_id == own->predecessor_id && cluster_id != own->cluster_id;
+    if (cluster_id == own->predecessor_id) {
+        return predecessor_id != 0 && own->is_replacement;
+    }
+    return cluster_id != own->cluster_id &&
+           (predecessor_id == own->predecessor_id || predecessor_id == own->cluster_id);
 }
 
-/* Returns true if the sibling will dial this node and fence itself, as after a repeated restore. A
- * standby that has never connected does not count: the operator may have added this machine before
- * emptying its directory. */
+/* Returns true if the answering node will dial this node and fence itself, as after a repeated
+ * restore. A standby that has never connected does not count: the operator may have added this
+ * machine before emptying its directory. Status has no time of recovery, so the start indexes stand
+ * in for it. They are equal if both recoveries had the same high --above-index. */
 static bool will_be_fenced(const struct sibling_check_config *own,
                            const Holdfast__V1__StatusResponse *sibling)
 {
-    bool is_listed = false;
+    bool is_dialed = false;
     for (size_t i = 0; i < sibling->n_members; i++) {
         const Holdfast__V1__Member *member = sibling->members[i];
-        const char *advertised = own->options->advertise_peer;
-        is_listed |= (member->role == HOLDFAST__V1__MEMBER__ROLE__VOTER ||
-                      member->client_address[0] != '\0') &&
-                     (strcmp(member->peer_address, own->listed_address) == 0 ||
-                      (advertised != NULL && strcmp(member->peer_address, advertised) == 0));
+        bool has_joined =
+            member->role == HOLDFAST__V1__MEMBER__ROLE__VOTER || member->client_address[0] != '\0';
+        is_dialed |= has_joined && member->node_id != sibling->node_id &&
+                     strcmp(member->peer_address, own->peer_address) == 0;
     }
-    return is_listed && own->is_replacement && own->start_index > sibling->timeline_start_index;
+    return is_dialed && own->is_replacement && own->start_index >= sibling->timeline_start_index;
 }
 
 static void read_status(struct sibling_probe *probe, struct bytes reply)

@@ -2,8 +2,9 @@
  * sibling_check.h - lets only one of several recoveries of the same cluster serve.
  *
  * Each restore creates a cluster, so a backup that is restored on every machine would sell each
- * unit several times. Clusters with the same predecessor are siblings. Before a provisional cluster
- * (provisional.h) serves, its node asks each --join address for its status:
+ * unit several times. Two recovered clusters are siblings if they have the same predecessor, or if
+ * one is the other's predecessor. Before a provisional cluster (provisional.h) serves, its node
+ * asks each --join address for its status:
  *
  *   CHECKING ── no sibling, or only ones that this cluster replaces ──► PASSED
  *      └─────── a sibling serves, or is checking and has a lower id ──► YIELDED
@@ -40,9 +41,9 @@ struct sibling_check_config {
     const struct callers *callers; /* has the admin token; NULL if access control is off */
     uint64_t cluster_id;
     uint64_t predecessor_id;
-    uint64_t start_index;       /* of the timeline; higher for a later recovery */
-    const char *listed_address; /* this node's peer address in its member list */
-    bool is_replacement;        /* this cluster fences earlier ones */
+    uint64_t start_index;     /* of the timeline; higher for a later recovery */
+    const char *peer_address; /* at which other nodes reach this one */
+    bool is_replacement;      /* this cluster fences earlier ones */
 };
 
 struct sibling_probe {

@@ -177,9 +177,34 @@ class Siblings(SiblingCase):
         wait_until(lambda: "does not serve" in str(first.log_events("peer-disconnected")), "no refusal", 30)
         self.assertFalse(status(first).fenced or status(first).split_brain)
 
-    def grow_first_restore(self):
-        first, *others = self.nodes
+    def test_restores_that_were_given_the_same_peer_address(self):
+        first, second, third = self.nodes
+        for node in self.nodes:
+            place = ("--data", node.data, "--id", 1, "--peer-address", first.peer_address)
+            self.expect(run(node.program, "--restore", self.backup, *place, *REPLACE))
+        self.assertEqual([self.start_and_decide([node]) for node in (first, second)], [[first], []])
+        self.follow_advice(second, 2)
+        first.kill()  # only the second answers, and it lists that address
+        self.assertEqual(self.start_and_decide([third]), [])
+
+    def test_a_restore_of_the_first_restore(self):
+        """As from an archive that has followed the first. Either may start first."""
+        first, second, third = self.nodes
         self.restore_on([first])
+        self.start_and_decide([first])
+        self.backup = self.backup.with_name("later")
+        self.verb("backup", self.backup)
+        self.restore_on([second])
+        self.assertEqual(self.start_and_decide([second]), [])
+        self.restore_on([third], *NO_FENCE)
+        self.assertEqual(self.start_and_decide([third]), [third], "a drill runs beside its predecessor")
+        for node in self.nodes:
+            node.kill()
+        self.assertEqual([self.start_and_decide([node]) for node in (second, first)], [[second], []])
+
+    def grow_first_restore(self, *options):
+        first, *others = self.nodes
+        self.restore_on([first], *REPLACE, *options)
         self.start_and_decide([first])
         for node_id, node in enumerate(others, 2):
             node.id = node_id
@@ -202,6 +227,13 @@ class Siblings(SiblingCase):
         first.kill()
         self.restore_on([first], *NO_FENCE)
         self.assertEqual(self.start_and_decide([first]), [first])
+
+    def test_a_repeated_restore_with_the_same_start_index_replaces_the_first(self):
+        above = ("--above-index", 8 * 10**13)
+        first, others = self.grow_first_restore(*above)
+        self.restore_on([first], *REPLACE, *above)
+        self.assertEqual(self.start_and_decide([first]), [first])
+        self.wait_fenced(others)
 
     def test_a_restore_that_cannot_fence_the_sibling_yields_at_a_members_address(self):
         first = self.nodes[0]
