@@ -23,7 +23,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "shop.h"
 
@@ -37,8 +36,9 @@ enum {
      * warehouse, their feeds could displace the feed of a slow client.
      */
     FIRST_FEED_WAREHOUSE = 100,
-    /* Reports are dated about this far in the past. They then do not seem to come from the
-     * future, even if the ledger's clock is behind. */
+    /* Reports are dated about this long before the newest ledger time in any response. The
+     * client's own clock is not used: ledger time can lag behind it by any amount, and the ledger
+     * replaces or refuses a time that is in its future. */
     LAG_MS = 10000,
     CART_TTL_MS = 1000,
     /* How often an unanswered request is retried at the end of the run. */
@@ -95,14 +95,10 @@ struct shelf {
     struct shop *shop;
     struct task *tasks;
     uint64_t seed;
-    int64_t start_ms;
-    atomic_int_fast64_t next_ms; /* next unused report time, relative to start_ms */
+    int64_t start_ms;              /* the time of the initial observations */
+    atomic_int_fast64_t ledger_ms; /* the newest ledger time in any response */
+    atomic_int_fast64_t next_ms;   /* next unused report time, relative to start_ms */
 };
-
-static int64_t lagged_now_ms(void)
-{
-    return (int64_t)time(NULL) * 1000 - LAG_MS;
-}
 
 static void *shelf_open(const struct workload_options *options)
 {
@@ -112,7 +108,6 @@ static void *shelf_open(const struct workload_options *options)
     shelf->shop = shop_open(&shape, options);
     shelf->tasks = memory_zalloc(options->client_count * sizeof *shelf->tasks);
     shelf->seed = options->seed;
-    shelf->start_ms = lagged_now_ms();
     return shelf;
 }
 
@@ -128,14 +123,14 @@ static void shelf_close(void *shared)
  * Returns a unique timestamp for a report. Timestamps are shuffled within blocks of 256 ms, so that
  * reports arrive out of order.
  *
- * Each call advances shelf->next_ms by 1 ms. If that counter is behind the clock, it first jumps
- * forward. It does not outrun the clock, because the workload is limited to fewer than 1000
- * requests per second.
+ * Each call advances shelf->next_ms by 1 ms. If that counter is more than LAG_MS behind ledger
+ * time, it first jumps forward. It does not outrun ledger time, because the workload is limited to
+ * 800 requests per second, and makes no new ones during an outage.
  */
 static int64_t next_report_time(struct shelf *shelf)
 {
     int_fast64_t next_ms = atomic_load(&shelf->next_ms);
-    int64_t elapsed_ms = lagged_now_ms() - shelf->start_ms;
+    int64_t elapsed_ms = atomic_load(&shelf->ledger_ms) - LAG_MS - shelf->start_ms;
     if (next_ms < elapsed_ms) {
         atomic_compare_exchange_strong(&shelf->next_ms, &next_ms, elapsed_ms);
     }
@@ -149,20 +144,47 @@ static bool is_scarce(uint32_t sku)
     return sku % 2 == 1;
 }
 
+/* Takes the ledger time from a response that includes a stock level. `result` may be NULL. */
+static void note_ledger_time(struct shelf *shelf, const hf_result *result)
+{
+    int64_t time_ms = result != NULL && result->stock != NULL ? result->stock->updated_at_ms : 0;
+    int_fast64_t newest_ms = atomic_load(&shelf->ledger_ms);
+    while (newest_ms < time_ms &&
+           !atomic_compare_exchange_weak(&shelf->ledger_ms, &newest_ms, time_ms)) {
+    }
+}
+
+static bool create_stock(struct shelf *shelf, struct client *client, const hf_request *set,
+                         struct error *error)
+{
+    const hf_result *result = NULL;
+    if (client_request(client, set, &result) != CLIENT_OK || result->replayed) {
+        return error_set(error, "cannot create the stock level of %s: %s", set->command.sku,
+                         result != NULL ? result->message : "no answer");
+    }
+    note_ledger_time(shelf, result);
+    return true;
+}
+
 static bool shelf_begin(void *shared, struct client *client, struct error *error)
 {
     struct shelf *shelf = shared;
+    /* This stock level is used only to learn the ledger time before the first report. */
+    hf_request undated = HF_REQUEST(HF_SET_STOCK);
+    undated.command.sku = shop_sku_prefix(shelf->shop);
+    if (!create_stock(shelf, client, &undated, error)) {
+        return false;
+    }
+    shelf->start_ms = atomic_load(&shelf->ledger_ms) - LAG_MS;
     /* Create each SKU (i / 2) in warehouses 1 and 2. */
     for (uint32_t i = 0; i < 2 * shop_stock_count(shelf->shop); i++) {
-        const hf_result *result = NULL;
         hf_request set = HF_REQUEST(HF_SET_STOCK);
         set.command.sku = shop_sku(shelf->shop, i / 2);
         set.command.warehouse = 1 + i % 2;
         set.command.quantity = is_scarce(i / 2) ? SCARCE_UNITS : PLENTIFUL_UNITS;
         set.as_of_ms = shelf->start_ms;
-        if (client_request(client, &set, &result) != CLIENT_OK || result->replayed) {
-            return error_set(error, "cannot create the stock level of %s: %s", set.command.sku,
-                             result != NULL ? result->message : "no answer");
+        if (!create_stock(shelf, client, &set, error)) {
+            return false;
         }
     }
     return true;
@@ -451,9 +473,11 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
     request->occurred_at_ms = next_report_time(shelf);
 }
 
-static void send_request(struct task *task, struct client *client)
+static void send_request(struct shelf *shelf, struct task *task, struct client *client)
 {
-    enum client_outcome outcome = client_request(client, &task->request, NULL);
+    const hf_result *result = NULL;
+    enum client_outcome outcome = client_request(client, &task->request, &result);
+    note_ledger_time(shelf, result);
     task->is_unanswered = outcome != CLIENT_OK && outcome != CLIENT_REFUSED;
     if (task->is_unanswered) {
         return;
@@ -493,7 +517,7 @@ static void shelf_step(void *shared, struct client *client, uint32_t client_numb
         continue_task(shelf, task, random);
         task->request.command.request_id = task->request_id;
     }
-    send_request(task, client);
+    send_request(shelf, task, client);
 }
 
 static bool shelf_end(void *shared, struct client *client, uint32_t client_number,
@@ -502,7 +526,7 @@ static bool shelf_end(void *shared, struct client *client, uint32_t client_numbe
     struct shelf *shelf = shared;
     struct task *task = &shelf->tasks[client_number];
     for (int i = 0; i < END_ATTEMPTS && task->is_unanswered; i++) {
-        send_request(task, client);
+        send_request(shelf, task, client);
     }
     return shop_read_final_stocks(shelf->shop, client, client_number, error);
 }

@@ -9,6 +9,7 @@ import subprocess
 
 import harness  # first: it finds grpcio and the stubs
 
+from archive_faults import Clock
 from harness import WORK, holdfast, seconds, wait_until
 
 AGAINST = harness.BUILD / "jepsen" / "run-workload"
@@ -81,6 +82,18 @@ class Against(harness.TestCase):
         self.assertEqual(process.returncode, 2)
         done = subprocess.run([RECHECK, store], capture_output=True, text=True, timeout=seconds(60), check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_the_shelf_workload_while_ledger_time_lags(self):
+        """By the client's clock, a report of ten seconds ago is in the ledger's future."""
+        clock = Clock()
+        clock.set(-18)
+        cluster = self.new_cluster(1, program=harness.HOLDFASTD_NEXT)
+        cluster.nodes[0].environment = clock.node_env
+        cluster.start()
+        process = self.against(cluster.endpoints, "shelf", self.directory / "lagging", "--time", SECONDS)
+        output = self.finish(process)
+        self.assertEqual(process.returncode, 0, output)
+        self.assertRegex(output, r"(?m)^shelf +valid")
 
     def test_what_cannot_be_run(self):
         process = self.against("127.0.0.1:1", "single", self.directory / "nobody", "--timeout", 300)
