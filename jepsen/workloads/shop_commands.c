@@ -261,8 +261,8 @@ enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
         snprintf(unresolved_command->saved_request.id, SHOP_NAME, "%s", request_id);
     } else {
         snprintf(unresolved_command->saved_request.id, SHOP_NAME,
-                 "a%" PRIx64 "-%" PRIu32 "-%" PRIu32, shop->options.seed, client_number,
-                 ++shop_client->requests);
+                 "a%" PRIx64 "%s-%" PRIu32 "-%" PRIu32, shop->options.seed, shop->part,
+                 client_number, ++shop_client->requests);
     }
     save_request(&unresolved_command->saved_request, requests, count);
     enum client_outcome outcome = send_saved(client, &unresolved_command->saved_request);

@@ -24,7 +24,7 @@ struct workload_options {
     uint64_t seed; /* seeds the random choices, and appears in SKU and order names */
     uint32_t client_count;
     uint32_t stock_count; /* number of SKUs; 0 for the workload's default */
-    const char *part;     /* tag for names if several workloads run together (mixed.c), or NULL */
+    const char *part;     /* tag for names if several workloads run together (parts.h), or NULL */
 };
 
 struct workload {
