@@ -114,6 +114,7 @@ void check_oversell(struct check *, const struct history *, const struct check_o
 void check_conservation(struct check *, const struct history *, const struct check_options *);
 void check_acknowledged(struct check *, const struct history *, const struct check_options *);
 void check_stale(struct check *, const struct history *, const struct check_options *);
+void check_expiry(struct check *, const struct history *, const struct check_options *);
 void check_transfers(struct check *, const struct history *, const struct check_options *);
 void check_batches(struct check *, const struct history *, const struct check_options *);
 void check_rows(struct check *, const struct history *, const struct check_options *);

@@ -12,6 +12,7 @@ const struct checker checkers[] = {
     {"stale", check_stale},
     {"oversell", check_oversell},
     {"conservation", check_conservation},
+    {"expiry", check_expiry},
     {"transfers", check_transfers},
     {"batches", check_batches},
     {"rows", check_rows},

@@ -3,15 +3,18 @@
  * reserved again just as their holds expire.
  *
  * No response reports an expiry directly. An expiry shows only in the next response about the same
- * order. Each client therefore returns to every order soon after its hold has expired. Near its
+ * order. Each client therefore returns to most orders soon after their holds have expired. Near its
  * expiry time, a hold may or may not have expired. The TTL is long enough that few orders are in
  * this uncertain period at once.
+ *
+ * The other orders are abandoned, so that the final reads can show a hold that never expires.
  */
 #include "clock.h"
 #include "shop.h"
 
-#define TTL_MS    INT64_C(3000)
-#define NS_PER_MS INT64_C(1000000)
+#define TTL_MS             INT64_C(3000)
+#define NS_PER_MS          INT64_C(1000000)
+#define ABANDONED_PERMILLE 50
 
 static void *expiry_open(const struct workload_options *options)
 {
@@ -41,6 +44,7 @@ static void make_order(struct shop *shop, struct client *client, uint32_t client
     struct shop_order order;
     shop_new_order(shop, &order);
     if (shop_reserve(shop, client, client_number, &order) == CLIENT_OK &&
+        !draw_permille(client_random(client), ABANDONED_PERMILLE) &&
         !shop_keep_open(shop, client_number, &order, draw_due_ns(client_random(client)))) {
         shop_release(shop, client, client_number, &order);
     }
