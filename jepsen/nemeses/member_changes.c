@@ -67,16 +67,6 @@ static bool finish(struct nemesis_context *context, void *state, struct buffer *
 #define LOG_GROWTH_WAIT_MS 20000
 #define TRIM_TIMEOUT_MS    10000
 
-/* Returns 0 if the node does not respond. */
-static uint64_t applied_index_of(hf_client *client, const char *endpoint)
-{
-    hf_status *status;
-    bool ok = hf_get_status(client, endpoint, NULL, &status) == HF_OK;
-    uint64_t index = ok ? status->applied_index : 0;
-    hf_free(status);
-    return index;
-}
-
 /* Makes each node trim its log, so that a joining node needs a snapshot whichever node leads. A
  * trim keeps SNAPSHOT_TRAILING_ENTRIES, so this first waits for a longer log. A low rate may not
  * produce one in time, which is not an error. Stores the number of trimmed logs in *trimmed. */
@@ -93,7 +83,7 @@ static bool trim_logs(struct nemesis_context *context, const struct host_list *n
     for (uint32_t i = 0; i < nodes->count; i++) {
         const char *endpoint = nodes_endpoint(context->nodes, nodes->ids[i]);
         while (clock_now_ms() < until_ms &&
-               applied_index_of(client, endpoint) <= SNAPSHOT_TRAILING_ENTRIES) {
+               nodes_applied_index(context->nodes, nodes->ids[i]) <= SNAPSHOT_TRAILING_ENTRIES) {
             (void)poll(NULL, 0, NEMESIS_TICK_MS);
         }
         hf_snapshot *snapshot;

@@ -22,6 +22,7 @@
 #define CALL_TIMEOUT_MS      1000
 #define RETRY_DELAY_MS       50
 #define RUN_AFTER_REMOVAL_MS 2000
+#define RUN_AS_STANDBY_MS    2000
 
 bool member_plan_has_hosts(struct nemesis_context *context, uint32_t joins, struct buffer *value)
 {
@@ -79,7 +80,7 @@ static bool try_join(struct nemesis_context *context, struct member_plan *plan, 
     if (client == NULL) {
         return false;
     }
-    if (!plan->added) {
+    if (nodes_joining(context->nodes) != *id) {
         hf_verdict verdict = hf_add_server(client, *id, nodes_peer_address(context->nodes, *id),
                                            &call_options, &answer);
         if (!was_accepted(plan, verdict, answer)) {
@@ -90,7 +91,17 @@ static bool try_join(struct nemesis_context *context, struct member_plan *plan, 
             !nodes_start(context->nodes, *id, error)) {
             return false;
         }
-        plan->added = true;
+        nodes_set_joining(context->nodes, *id);
+    }
+    if (plan->promote_at_ms == 0) {
+        if (nodes_applied_index(context->nodes, *id) == 0) {
+            snprintf(plan->refusal, sizeof plan->refusal, "it has applied no log entry");
+            return true;
+        }
+        plan->promote_at_ms = clock_now_ms() + RUN_AS_STANDBY_MS;
+    }
+    if (clock_now_ms() < plan->promote_at_ms) {
+        return true;
     }
     hf_verdict verdict = hf_promote_server(client, *id, &call_options, &answer);
     *done = was_accepted(plan, verdict, answer);
@@ -139,7 +150,8 @@ bool member_plan_advance(struct nemesis_context *context, struct member_plan *pl
         }
         if (done) {
             plan->done++;
-            plan->added = false;
+            nodes_set_joining(context->nodes, 0);
+            plan->promote_at_ms = 0;
             plan->wipe_at_ms = 0;
             continue;
         }

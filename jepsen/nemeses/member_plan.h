@@ -8,7 +8,8 @@
  *
  * A leaving node is removed from the cluster and then wiped, unless it was wiped earlier. In
  * between it runs for two seconds, in which it must not serve its clients outdated data. A joining
- * node gets a new id and a new disk, and becomes a voter when it has caught up.
+ * node gets a new id and a new disk, and becomes a voter when it has caught up. Once it has a
+ * state, it first serves readers as a standby for two seconds.
  *
  * Only the nemesis thread may call these functions. They fail on testbed errors. Only
  * member_plan_finish also fails if the cluster keeps refusing a step.
@@ -26,10 +27,10 @@ struct member_plan {
         uint32_t id; /* node id; 0 for a join whose node has not been created yet */
     } steps[MEMBER_PLAN_STEPS];
     uint32_t count;
-    uint32_t done;      /* number of completed steps */
-    bool added;         /* true once the currently joining node has been added and started */
-    int64_t wipe_at_ms; /* when to wipe the currently leaving node; 0 until it is removed */
-    char refusal[256];  /* the cluster's most recent error message */
+    uint32_t done;         /* number of completed steps */
+    int64_t promote_at_ms; /* when to promote the joining node; 0 until it has a state */
+    int64_t wipe_at_ms;    /* when to wipe the currently leaving node; 0 until it is removed */
+    char refusal[256];     /* the cluster's most recent error message */
 };
 
 /* Returns true if there are hosts for `joins` more nodes. Otherwise notes that the fault is skipped

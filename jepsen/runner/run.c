@@ -383,6 +383,7 @@ static void record_history(struct run *run)
     }
     if (run->stage.load != NULL) {
         run->result->traffic = load_traffic(run->stage.load);
+        run->result->joining_reads = stage_joining_reads(&run->stage);
     }
     if (run->stage.nodes != NULL && !stage_end_nodes(&run->stage, &error)) {
         fail(run, &error);

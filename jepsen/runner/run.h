@@ -15,6 +15,7 @@
 #include <limits.h>
 
 #include "run_options.h"
+#include "stage.h"
 
 /* The values are the program's exit codes. */
 enum run_status { RUN_VALID = 0, RUN_INVALID = 1, RUN_FAILED = 2, RUN_UNKNOWN = 3 };
@@ -28,6 +29,7 @@ struct run_result {
     /* Operations whose outcome is unknown. */
     uint64_t unknown;
     struct client_traffic traffic;
+    struct joining_reads joining_reads;
     uint32_t faults;
     int64_t longest_ms;   /* longest recovery time */
     uint64_t resumptions; /* number of times that change feed consumers resumed */

@@ -47,7 +47,7 @@ static const struct option {
     const char *help;
 } option_table[] = {
     {"workload", "W", KIND_WORKLOAD, 0, 0, 0,
-     "workload to run, or all for one run of each (default orders)"},
+     "workload to run, or all for one run of each (default retail)"},
     {"nemesis", "N,...", KIND_NEMESIS, 0, 0, 0,
      "faults to inject: a list, none, or all that this machine supports (default all, which "
      "begins with partition-leader unless --first is given)"},
@@ -358,7 +358,7 @@ bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
         }
     }
     if ((seen & bit_of("workload")) == 0 &&
-        !parse_workloads(options, options->soak_ms > 0 ? "all" : "orders", catalogue, error)) {
+        !parse_workloads(options, options->soak_ms > 0 ? "all" : "retail", catalogue, error)) {
         return false;
     }
     if ((seen & bit_of("nemesis")) == 0 && !parse_nemeses(options, "all", catalogue, error)) {

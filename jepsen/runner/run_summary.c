@@ -1,6 +1,6 @@
 /*
- * run_summary.c - prints the summary of a run: operation outcomes, traffic, faults, recovery times,
- * each checker's verdict, and the commands to repeat or recheck the run.
+ * run_summary.c - prints the summary of a run: operation outcomes, traffic, coverage, faults,
+ * recovery times, each checker's verdict, and the commands to repeat or recheck the run.
  */
 #include "run_summary.h"
 
@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "coverage.h"
 #include "faults.h"
 #include "report.h"
 
@@ -35,6 +36,18 @@ static void print_traffic(const struct client_traffic *traffic)
                                  : 0.0);
     printf("batches      %" PRIu64 ", in which the client library combined commands\n",
            traffic->batches);
+}
+
+static void print_coverage(const struct history *history, const struct joining_reads *joining)
+{
+    struct coverage coverage = coverage_count(history);
+    printf("duplicates   %" PRIu64 ": %" PRIu64 " in the log entry of their original, %" PRIu64
+           " after a restart of all nodes\n",
+           coverage.duplicates, coverage.duplicates_in_entry, coverage.duplicates_after_restart);
+    printf("expiries     %" PRIu64 ": %" PRIu64 " during faults\n", coverage.expiries,
+           coverage.expiries_during_faults);
+    printf("joining      %" PRIu64 " reads from a joining member: %" PRIu64 " answered\n",
+           joining->sent, joining->answered);
 }
 
 static bool has_same_name(const struct fault_window *one, const struct fault_window *other)
@@ -102,6 +115,7 @@ void summary_print(const struct run_options *options, const struct run_result *r
     printf("\n");
     print_operations(analysis_find(analysis, "enough"));
     print_traffic(&result->traffic);
+    print_coverage(history, &result->joining_reads);
     print_faults(history);
     printf("partitions   %" PRId64 " that dropped packets\n",
            check_fact(analysis_find(analysis, "enough"), "partitions"));

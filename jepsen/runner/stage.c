@@ -52,15 +52,38 @@ static struct load_role role_of(void *context, uint32_t client_number)
     };
 }
 
-/* Gives a client that ignores hints the node of its group, and any other client all nodes. */
+/* Gives a client that ignores hints a single node (stage.h), and any other client all nodes. */
 static const char *endpoints_of(void *context, uint32_t client_number)
 {
     struct stage *stage = context;
-    if (role_of(stage, client_number).ignores_hints) {
-        return nodes_endpoint(stage->nodes,
-                              nodes_nth_member(stage->nodes, client_number / GROUP_CLIENTS));
+    struct load_role role = role_of(stage, client_number);
+    if (!role.ignores_hints) {
+        return nodes_endpoints(stage->nodes);
     }
-    return nodes_endpoints(stage->nodes);
+    uint32_t group = client_number / GROUP_CLIENTS;
+    uint32_t joining = role.only_reads && group % 2 == 0 ? nodes_joining(stage->nodes) : 0;
+    stage->readers[client_number].has_joining_node = joining != 0;
+    return nodes_endpoint(stage->nodes,
+                          joining != 0 ? joining : nodes_nth_member(stage->nodes, group));
+}
+
+static void count_reads(void *context, uint32_t client_number, uint64_t sent, uint64_t answered)
+{
+    struct stage *stage = context;
+    if (stage->readers[client_number].has_joining_node) {
+        stage->readers[client_number].joining_reads.sent += sent;
+        stage->readers[client_number].joining_reads.answered += answered;
+    }
+}
+
+struct joining_reads stage_joining_reads(const struct stage *stage)
+{
+    struct joining_reads total = {0};
+    for (uint32_t i = 0; i < LOAD_CLIENTS; i++) {
+        total.sent += stage->readers[i].joining_reads.sent;
+        total.answered += stage->readers[i].joining_reads.answered;
+    }
+    return total;
 }
 
 static bool open_nodes(struct stage *stage, const struct stage_options *options,
@@ -132,6 +155,7 @@ bool stage_open(struct stage *stage, const struct stage_options *options, struct
         .endpoints = endpoints_of,
         .role = role_of,
         .enter = enter,
+        .count_reads = count_reads,
         .context = stage,
         .client_count = clients,
         .rate = options->chaos->rate,

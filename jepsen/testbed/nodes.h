@@ -12,8 +12,9 @@
  * If nodes_close is never reached, the nodes are killed when the run's sandbox ends (sandbox.h).
  *
  * Only one thread at a time, the nemesis thread, may call these functions. The exceptions are
- * nodes_endpoints, nodes_endpoint, nodes_nth_member and nodes_leader, which are thread-safe. An
- * error message states what failed and why. A run must end if it can no longer control its nodes.
+ * nodes_endpoints, nodes_endpoint, nodes_nth_member, nodes_joining and nodes_leader, which are
+ * thread-safe. An error message states what failed and why. A run must end if it can no longer
+ * control its nodes.
  */
 #ifndef JEPSEN_NODES_H
 #define JEPSEN_NODES_H
@@ -80,6 +81,10 @@ const char *nodes_peer_address(const struct nodes *nodes, uint32_t id);
 const char *nodes_endpoints(struct nodes *nodes);
 /* Returns the id of the n-th node that is not gone. `n` counts from 0 and wraps around. */
 uint32_t nodes_nth_member(struct nodes *nodes, uint32_t n);
+/* These two functions access the id of the node that has been started but not yet promoted to
+ * voter, which is 0 if there is none. */
+void nodes_set_joining(struct nodes *nodes, uint32_t id);
+uint32_t nodes_joining(const struct nodes *nodes);
 
 /* Makes every later start of a node run this holdfastd. */
 bool nodes_set_program(struct nodes *nodes, const char *program, struct error *error);
@@ -121,6 +126,8 @@ bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struc
 /* Queries the running nodes and returns the leader's id. Returns 0 if no node that responds claims
  * to be the leader. */
 uint32_t nodes_leader(struct nodes *nodes);
+/* Returns the node's applied index, or 0 if the node does not respond. */
+uint64_t nodes_applied_index(struct nodes *nodes, uint32_t id);
 /* Waits until every node that is not gone is running, is a voter, and has applied everything that
  * the leader has committed. Returns false on timeout, with the reason in `error`. */
 bool nodes_wait_healthy(struct nodes *nodes, uint32_t timeout_ms, struct error *error);

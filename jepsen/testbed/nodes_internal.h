@@ -49,6 +49,7 @@ struct nodes {
      * thread-safe functions. */
     pthread_mutex_t mutex;
     atomic_uint last;                 /* highest node id so far */
+    atomic_uint joining;              /* see nodes_joining */
     struct node nodes[NODES_MAX + 1]; /* indexed by id */
     char *endpoints;                  /* cached endpoint list; NULL if it must be rebuilt */
     char **endpoint_lists;            /* all lists ever returned, kept until nodes_close */

@@ -75,6 +75,16 @@ uint32_t nodes_nth_member(struct nodes *nodes, uint32_t n)
     return ids[n % count];
 }
 
+void nodes_set_joining(struct nodes *nodes, uint32_t id)
+{
+    atomic_store(&nodes->joining, id);
+}
+
+uint32_t nodes_joining(const struct nodes *nodes)
+{
+    return atomic_load(&nodes->joining);
+}
+
 /* ---- clients ---- */
 
 struct open_request {
@@ -204,6 +214,14 @@ uint32_t nodes_leader(struct nodes *nodes)
     uint32_t id = leader != NULL ? (uint32_t)leader->node_id : 0;
     hf_free(leader);
     return id;
+}
+
+uint64_t nodes_applied_index(struct nodes *nodes, uint32_t id)
+{
+    hf_status *status = get_status(nodes, id);
+    uint64_t index = status != NULL ? status->applied_index : 0;
+    hf_free(status);
+    return index;
 }
 
 static bool is_voter(const hf_status *leader, uint32_t id)

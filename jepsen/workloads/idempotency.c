@@ -1,8 +1,8 @@
 /*
  * idempotency.c - a workload that reuses order ids and request ids. A duplicate with the same
  * contents must have no further effect, and one with different contents must be refused. Duplicates
- * come from the original client and from others, before and after failovers, and from clients that
- * have been reopened.
+ * come from the original client and from others, and from clients that have been reopened. Some
+ * reach the same log entry as their original, and some follow it after failovers and restarts.
  *
  * A restock adds units to a stock level. Restocks are numbered from 1. The request id and the
  * contents of a restock derive from its number, so any client can repeat it.
@@ -14,14 +14,17 @@
 
 #include "trade.h"
 
-/* A client repeats only one of the newest RECENT_RESTOCKS restocks. */
-#define RECENT_RESTOCKS 32
+/* A client usually repeats one of the newest RECENT orders or restocks, and otherwise one of the
+ * newest EARLIER. As a part of the default workload, the latter span minutes. */
+#define RECENT  32
+#define EARLIER 500
 /* The number of distinct partial Deducts per order, each with its own request id. */
 #define PARTS 3
 
 struct idempotency {
     struct shop *shop;
     uint64_t seed;
+    bool reopens_clients;
     atomic_uint_fast64_t restocks; /* the number of the newest restock */
 };
 
@@ -36,6 +39,8 @@ static void *idempotency_open(const struct workload_options *options)
     struct idempotency *idempotency = memory_zalloc(sizeof *idempotency);
     idempotency->shop = shop_open(&shape, options);
     idempotency->seed = options->seed;
+    /* A reopened client no longer shares its handle, so the other parts would send few batches. */
+    idempotency->reopens_clients = options->part == NULL;
     return idempotency;
 }
 
@@ -57,6 +62,13 @@ static bool idempotency_end(void *shared, struct client *client, uint32_t client
 {
     struct idempotency *idempotency = shared;
     return shop_end(idempotency->shop, client, client_number, error);
+}
+
+/* Returns the number of an order or restock to repeat. `last` is the newest, and must not be 0. */
+static uint64_t draw_repeated(struct random *random, uint64_t last)
+{
+    uint32_t span = draw_permille(random, 700) ? RECENT : EARLIER;
+    return last - draw_below(random, last < span ? (uint32_t)last : span);
 }
 
 /* ---- orders ---- */
@@ -97,9 +109,11 @@ static void send_duplicate(struct idempotency *idempotency, struct client *clien
     struct shop *shop = idempotency->shop;
     struct random *random = client_random(client);
     struct shop_order order;
-    if (!shop_recent_order(shop, random, &order)) {
+    uint64_t last = shop_order_count(shop);
+    if (last == 0) {
         return;
     }
+    shop_order(shop, draw_repeated(random, last), &order);
     uint32_t draw = draw_below(random, 100);
     if (draw < 35) {
         shop_reserve(shop, client, client_number, &order);
@@ -139,8 +153,8 @@ static void restock_again(struct idempotency *idempotency, struct client *client
     if (last == 0) {
         return;
     }
-    uint64_t back = draw_below(random, last < RECENT_RESTOCKS ? (uint32_t)last : RECENT_RESTOCKS);
-    restock(idempotency, client, client_number, last - back, draw_permille(random, 200));
+    uint64_t number = draw_repeated(random, last);
+    restock(idempotency, client, client_number, number, draw_permille(random, 200));
 }
 
 /* ---- workload steps ---- */
@@ -159,12 +173,13 @@ static void idempotency_step(void *shared, struct client *client, uint32_t clien
     struct idempotency *idempotency = shared;
     struct shop *shop = idempotency->shop;
     struct random *random = client_random(client);
-    if (draw_permille(random, 5)) {
+    if (idempotency->reopens_clients && draw_permille(random, 5)) {
         reopen_client(client);
     }
     if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
+    client_set_duplicating(client, draw_permille(random, 200));
     uint32_t draw = draw_below(random, 100);
     if (draw < 25) {
         trade_make_order(shop, client, client_number);
@@ -181,11 +196,12 @@ static void idempotency_step(void *shared, struct client *client, uint32_t clien
     } else {
         trade_read(shop, client);
     }
+    client_set_duplicating(client, false);
 }
 
 const struct workload workload_idempotency = {
     .name = "idempotency",
-    .help = "reused ids with the same or different contents, also from restarted clients",
+    .help = "reused ids with the same or different contents, in one log entry or much later",
     .open = idempotency_open,
     .close = idempotency_close,
     .begin = idempotency_begin,

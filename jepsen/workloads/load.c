@@ -121,6 +121,19 @@ static uint32_t first_on_host(const struct worker *worker)
     return number;
 }
 
+static void run_read_step(const struct worker *worker, struct client *client)
+{
+    const struct load_options *options = &worker->load->options;
+    uint64_t operations = client_operations(client);
+    uint64_t responses = client_responses(client);
+    options->workload->read(worker->load->shared, client);
+    if (options->count_reads != NULL) {
+        options->count_reads(options->context, worker->number,
+                             client_operations(client) - operations,
+                             client_responses(client) - responses);
+    }
+}
+
 static bool run_steps(struct worker *worker)
 {
     struct load *load = worker->load;
@@ -151,7 +164,7 @@ static bool run_steps(struct worker *worker)
         }
         uint64_t before = client_operations(client);
         if (worker->role.only_reads) {
-            options->workload->read(load->shared, client);
+            run_read_step(worker, client);
         } else {
             options->workload->step(load->shared, client, worker->number);
         }

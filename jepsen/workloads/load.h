@@ -44,6 +44,8 @@ struct load_options {
     const char *(*endpoints)(void *context, uint32_t client_number);
     struct load_role (*role)(void *context, uint32_t client_number);
     bool (*enter)(void *context, uint32_t host, struct error *error); /* may be NULL */
+    /* Called by the thread of a client that only reads, after each step. May be NULL. */
+    void (*count_reads)(void *context, uint32_t client_number, uint64_t sent, uint64_t answered);
     void *context;
     uint32_t client_count;
     uint32_t stock_count; /* number of SKUs; 0 for the workload's default */

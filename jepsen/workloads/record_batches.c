@@ -1,11 +1,11 @@
 /*
- * record_batches.c - implements client_batch, which records an atomic Execute as one operation per
- * command.
+ * record_batches.c - records an Execute as one operation per command. The Execute is either atomic
+ * (client_batch) or has two copies of one command (client_set_duplicating).
  *
  * A process in the history can have only one operation in progress. Each command after the first is
  * therefore recorded under a new process that is used only once. All invocations are recorded
- * before any completion. Each command's request id is the batch's id followed by the command's
- * index.
+ * before any completion. In an atomic Execute, each command's request id is the batch's id followed
+ * by the command's index.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -83,4 +83,18 @@ enum client_outcome client_batch(struct client *client, const hf_request *reques
         *answer = verdict > 0 ? results : NULL;
     }
     return complete(client, &batch, requests, results);
+}
+
+enum client_outcome recording_send_twice(struct client *client, const hf_request *request)
+{
+    const hf_request copies[] = {*request, *request};
+    const struct event invocation = recording_invocation(client, request);
+    struct batch batch = {.count = 2, .invocation = {invocation, invocation}};
+    hf_results *results = NULL;
+    recording_invoke(client, &batch.invocation[0]);
+    recording_invoke_concurrent(client, &batch.invocation[1]);
+    /* Each result has its own verdict. */
+    (void)!hf_execute_requests(client->library, copies, batch.count, NULL, &results);
+    client->answer = results;
+    return complete(client, &batch, copies, results);
 }

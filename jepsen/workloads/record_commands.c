@@ -321,6 +321,10 @@ enum client_outcome client_request(struct client *client, const hf_request *give
         snprintf(id, sizeof id, "r%" PRIx64 "-%" PRIu32, client->seed, ++client->requests);
         request.command.request_id = id;
     }
+    if (client->is_duplicating) {
+        assert(answer == NULL);
+        return recording_send_twice(client, &request);
+    }
     struct event invocation = recording_invocation(client, &request);
     recording_invoke(client, &invocation);
     if (client->handle.resends) {

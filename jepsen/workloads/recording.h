@@ -25,6 +25,8 @@ struct client {
     uint64_t seed;
     uint64_t log_index; /* highest log index in any response */
     atomic_uint_fast64_t operations;
+    uint64_t responses;
+    bool is_duplicating;
     hf_watch *watch;              /* open change feed stream, or NULL */
     char *position;               /* position of the last stored event, or NULL */
     void *answer;                 /* the library's last response, owned by the client */
@@ -48,6 +50,9 @@ enum client_outcome recording_complete(struct client *client, const struct event
 enum client_outcome recording_no_response(struct client *client, const struct event *invocation,
                                           hf_verdict verdict, const char *message,
                                           bool may_have_executed);
+
+/* Sends and records two copies of the request (see client_set_duplicating). */
+enum client_outcome recording_send_twice(struct client *client, const hf_request *request);
 
 /* Converts a request to an invocation event. The event's lines are stored in the client's
  * buffer. */

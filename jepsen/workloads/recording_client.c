@@ -107,6 +107,16 @@ uint64_t client_operations(const struct client *client)
     return atomic_load_explicit(&client->operations, memory_order_relaxed);
 }
 
+uint64_t client_responses(const struct client *client)
+{
+    return client->responses;
+}
+
+void client_set_duplicating(struct client *client, bool is_duplicating)
+{
+    client->is_duplicating = is_duplicating;
+}
+
 /* ---- recording ---- */
 
 static void invoke_as(struct client *client, struct event *invocation, uint32_t process)
@@ -138,6 +148,7 @@ enum client_outcome recording_complete(struct client *client, const struct event
     answer->process = invocation->process;
     answer->order = invocation->order;
     recorder_add(client->recorder, *answer);
+    client->responses += answer->verdict > 0 ? 1 : 0;
     if (answer->log_index > client->log_index) {
         client->log_index = answer->log_index;
     }

@@ -55,6 +55,12 @@ bool client_set_endpoints(struct client *client, const char *endpoints, struct e
 uint64_t client_log_index(const struct client *client);
 /* Returns the number of operations that the client has recorded. Thread-safe. */
 uint64_t client_operations(const struct client *client);
+/* Returns how many of those operations got a response. */
+uint64_t client_responses(const struct client *client);
+/* While this is on, client_command and client_request send two copies of their command in one
+ * Execute, so that both reach the same log entry. Each copy is recorded as an operation. The
+ * caller gets a single outcome, and must not ask for the response. */
+void client_set_duplicating(struct client *client, bool is_duplicating);
 
 enum client_outcome { CLIENT_OK, CLIENT_REFUSED, CLIENT_FAILED, CLIENT_UNKNOWN };
 

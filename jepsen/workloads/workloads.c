@@ -20,6 +20,7 @@ extern const struct workload workload_mixed;
 extern const struct workload workload_orders;
 extern const struct workload workload_policies;
 extern const struct workload workload_queries;
+extern const struct workload workload_retail;
 extern const struct workload workload_sale;
 extern const struct workload workload_settings;
 extern const struct workload workload_shelf;
@@ -29,29 +30,12 @@ extern const struct workload workload_transfers;
 extern const struct workload workload_undone;
 
 const struct workload *const workloads[] = {
-    &workload_orders,
-    &workload_torn,
-    &workload_idempotency,
-    &workload_expiry,
-    &workload_holds,
-    &workload_queries,
-    &workload_single,
-    &workload_membership,
-    &workload_flash,
-    &workload_checkout,
-    &workload_transfers,
-    &workload_batches,
-    &workload_undone,
-    &workload_fulfilment,
-    &workload_policies,
-    &workload_backorders,
-    &workload_counts,
-    &workload_settings,
-    &workload_events,
-    &workload_shelf,
-    &workload_sale,
-    &workload_mixed,
-    NULL,
+    &workload_retail,     &workload_orders, &workload_torn,       &workload_idempotency,
+    &workload_expiry,     &workload_holds,  &workload_queries,    &workload_single,
+    &workload_membership, &workload_flash,  &workload_checkout,   &workload_transfers,
+    &workload_batches,    &workload_undone, &workload_fulfilment, &workload_policies,
+    &workload_backorders, &workload_counts, &workload_settings,   &workload_events,
+    &workload_shelf,      &workload_sale,   &workload_mixed,      NULL,
 };
 
 const struct workload *workload_find(const char *name)

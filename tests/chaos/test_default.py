@@ -13,6 +13,10 @@ class DefaultTest(unittest.TestCase):
         print(output, flush=True)
         self.assertEqual(status, 0)
         chaos.assert_default_coverage(self, output)
+        self.assertRegex(output, r"\nduplicates +\d+: [1-9]\d* in the log entry .*, [1-9]\d* after a restart")
+        self.assertRegex(output, r"\nexpiries +\d+: [1-9]\d* during faults")
+        self.assertRegex(output, r"\njoining +\d+ .*: [1-9]\d* answered")
+        self.assertRegex(output, r"\nexpiry +valid")
         faults = re.findall(r"(?m)^ +[0-9.]+ s  (\S+)", output)
         self.assertEqual(
             faults[:6],

@@ -62,7 +62,7 @@ class Runner(unittest.TestCase):
         status, output = chaos.run(store, *QUICK, "--time", "10s", "--nemesis", "kill-leader", "--seed", "7", timeout=120)
         self.assertEqual(status, 0, output)
         where = (store / "latest").resolve()
-        self.assertEqual(where, (store / "orders-kill-leader" / "latest").resolve())
+        self.assertEqual(where, (store / "retail-kill-leader" / "latest").resolve())
         self.assertEqual({entry.name for entry in where.iterdir()}, FILES)
         self.assertIn(':seed "7"', (where / "test.edn").read_text())
         self.assertIn(":f :start-kill-leader", (where / "history.edn").read_text())
@@ -73,7 +73,7 @@ class Runner(unittest.TestCase):
         self.assertEqual((where / "results.edn").read_bytes(), before)
 
     def test_a_run_with_too_few_operations_is_extended(self):
-        words = ("--nodes", "3", "--clients", "2", "--rate", "2", "--time", "5s", "--nemesis", "none", "--seed", "7")
+        words = ("--workload", "orders", "--nodes", "3", "--clients", "2", "--rate", "2", "--time", "5s", "--nemesis", "none", "--seed", "7")
         status, output = chaos.run(chaos.fresh_store("few-operations"), *words, timeout=120)
         self.assertEqual(status, 0, output)
         self.assertRegex(output, r"extending by 10 s: \d+ operations were answered, of 102")
@@ -89,7 +89,7 @@ class Runner(unittest.TestCase):
         self.assertIn(" --extend 0s ", output)
 
     def test_the_extension_has_a_limit(self):
-        words = ("--nodes", "3", "--clients", "1", "--rate", "1", "--time", "5s", "--nemesis", "none", "--extend", "5s")
+        words = ("--workload", "orders", "--nodes", "3", "--clients", "1", "--rate", "1", "--time", "5s", "--nemesis", "none", "--extend", "5s")
         status, output = chaos.run(chaos.fresh_store("limited"), *words, timeout=120)
         self.assertEqual(output.count("extending by"), 1, output)
         self.assertIn(status, (0, 3), output)  # the final reads may make up for the missing operations

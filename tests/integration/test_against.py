@@ -16,7 +16,7 @@ AGAINST = harness.BUILD / "jepsen" / "run-workload"
 RECHECK = harness.BUILD / "jepsen" / "recheck"
 TOGETHER = (
     ("orders", "torn", "idempotency", "events"), ("holds", "queries", "single", "membership"), ("expiry", "checkout", "transfers", "batches"),
-    ("undone", "fulfilment", "backorders", "counts"), ("shelf",), ("settings",), ("policies",),
+    ("undone", "fulfilment", "backorders", "counts"), ("retail",), ("shelf",), ("settings",), ("policies",),
 )  # fmt: skip
 SECONDS = round(harness.slowed(3))
 

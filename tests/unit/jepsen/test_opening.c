@@ -14,8 +14,8 @@ static const char *const opening[] = {"partition-leader", "kill-leader",    "pau
 /* The result is valid until the next call. */
 static struct chaos_options parse(const char *line)
 {
-    static const struct workload orders = {.name = "orders"};
-    static const struct workload *const known_workloads[] = {&orders, NULL};
+    static const struct workload retail = {.name = "retail"};
+    static const struct workload *const known_workloads[] = {&retail, NULL};
     static char words[1024];
     char *argv[WORDS];
     int argc = 0;

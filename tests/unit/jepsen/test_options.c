@@ -8,9 +8,9 @@
 #include "../../lib/cmocka_test.h"
 #include "run_options.h"
 
-static const struct workload orders = {.name = "orders", .help = "orders and sales"};
+static const struct workload retail = {.name = "retail", .help = "orders and sales"};
 static const struct workload holds = {.name = "holds", .help = "many holds"};
-static const struct workload *const known_workloads[] = {&holds, &orders, NULL};
+static const struct workload *const known_workloads[] = {&holds, &retail, NULL};
 static const struct nemesis cut = {.name = "cut", .kind = "partition", .help = "a cut"};
 static const struct nemesis kill = {.name = "kill", .kind = "process", .help = "a kill"};
 static const struct nemesis wipe = {
@@ -53,7 +53,7 @@ static void test_defaults(void **state)
     (void)state;
     assert_int_equal(options.task, CHAOS_RUN);
     assert_int_equal(options.workload_count, 1);
-    assert_ptr_equal(options.workloads[0], &orders);
+    assert_ptr_equal(options.workloads[0], &retail);
     assert_int_equal(options.nemesis_count, 4);
     assert_true(options.all_nemeses);
     assert_int_equal(options.node_count, 5);
@@ -209,11 +209,11 @@ static void expect_name(const char *line, const char *name)
 static void test_names(void **state)
 {
     (void)state;
-    expect_name("", "orders-all");
+    expect_name("", "retail-all");
     expect_name("--nemesis none --workload holds", "holds-none");
-    expect_name("--nemesis kill,cut", "orders-kill+cut");
-    expect_name("--nemesis kill,cut --first cut", "orders-kill+cut");
-    expect_name("--nemesis kill,cut,slow,wipe", "orders-4-nemeses");
+    expect_name("--nemesis kill,cut", "retail-kill+cut");
+    expect_name("--nemesis kill,cut --first cut", "retail-kill+cut");
+    expect_name("--nemesis kill,cut,slow,wipe", "retail-4-nemeses");
 }
 
 static void test_words_are_quoted(void **state)
@@ -222,7 +222,7 @@ static void test_words_are_quoted(void **state)
     struct chaos_options options = parsed("");
     (void)state;
     options.store = "it's here";
-    chaos_options_write(&out, &options, &orders, 1);
+    chaos_options_write(&out, &options, &retail, 1);
     buffer_append(&out, "", 1);
     assert_non_null(strstr((const char *)out.data, " --store 'it'\\''s here'"));
     buffer_free(&out);

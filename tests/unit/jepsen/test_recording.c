@@ -321,6 +321,26 @@ static void a_batch_is_told_part_by_part(void **state)
     assert_int_equal(history_warehouse(fixture->history, to), 2);
 }
 
+static void a_duplicated_command_is_two_operations_with_one_request_id(void **state)
+{
+    struct fixture *fixture = *state;
+    const hf_command adjust = {.kind = HF_ADJUST_STOCK, .sku = "A", .quantity = 1};
+    client_set_duplicating(fixture->client, true);
+    assert_int_equal(client_command(fixture->client, &adjust, NULL), CLIENT_OK);
+    fake_cluster_next(fixture->nodes, 0, CUT);
+    assert_int_equal(client_command(fixture->client, &adjust, NULL), CLIENT_UNKNOWN);
+    client_set_duplicating(fixture->client, false);
+    assert_int_equal(client_command(fixture->client, &adjust, NULL), CLIENT_OK);
+    assert_int_equal(client_responses(fixture->client), 3);
+
+    const struct operation *operations = read_back(fixture, 5);
+    for (uint32_t i = 0; i < 4; i++) {
+        assert_int_equal(operations[i].outcome, i < 2 ? OUTCOME_OK : OUTCOME_UNKNOWN);
+        assert_int_equal(operations[i].batch, NAME_NONE);
+        expect_text(fixture, operations[i].request, i < 2 ? "r7-1" : "r7-2");
+    }
+}
+
 static void what_a_command_names_beside_its_order(void **state)
 {
     struct fixture *fixture = *state;
@@ -489,6 +509,7 @@ int main(void)
         TEST(a_digest_is_one_nodes),
         TEST(a_client_that_comes_back_goes_on),
         TEST(a_batch_is_told_part_by_part),
+        TEST(a_duplicated_command_is_two_operations_with_one_request_id),
         TEST(what_a_command_names_beside_its_order),
         TEST(what_a_command_is_about),
         TEST(a_client_with_resends_leaves_missing_ids_to_the_library),
