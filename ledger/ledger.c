@@ -17,6 +17,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/planted.h"
 #include "commands/admin/history_upkeep.h"
 #include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
@@ -306,6 +307,13 @@ static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reade
         command_count =
             max_commands < LIMIT_BATCH_COMMANDS ? (uint32_t)max_commands : LIMIT_BATCH_COMMANDS;
         entry_bytes = entry_bytes < max_bytes ? entry_bytes : max_bytes;
+    }
+    /* A leader that has received no ledger time since it started claims all time as credit. */
+    if (PLANTED(RESTART_PURGES_REQUESTS) &&
+        reader->header.outage_credit_ms > ledger->clock.time_ms / 2) {
+        ledger->times.delayed_ms -= ledger->state.settings.request_retention;
+        ledger_sweep(ledger, LIMIT_BATCH_COMMANDS, LIMIT_ENTRY_BYTES);
+        ledger->times.delayed_ms += ledger->state.settings.request_retention;
     }
     ledger_sweep(ledger, command_count, entry_bytes);
 }

@@ -257,11 +257,25 @@ static void request_read_index(struct replica *replica)
     replica_send_message(replica, replica->leader_id, &ask);
 }
 
+static bool is_voter(const struct replica *replica)
+{
+    uint64_t voters[LIMIT_NODES];
+    size_t count = replica_voters(replica, voters);
+    while (count > 0 && voters[count - 1] != replica->id) {
+        count--;
+    }
+    return count > 0;
+}
+
 static void tick_as_follower(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
     if (!reads->in_progress && reads->wanted) {
         start_queued_reads(replica);
+        if (PLANTED(STANDBY_READS_LOCALLY) && !is_voter(replica)) {
+            finish_confirmed_round(replica, replica->commit_index);
+            return;
+        }
         reads->number++;
         request_read_index(replica);
     } else if (reads->in_progress && is_resend_due(replica)) {

@@ -347,6 +347,10 @@ bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *c
         result->verdict = LEDGER_IDEMPOTENCY_MISMATCH;
         return true;
     }
+    if (PLANTED(DUPLICATE_IN_ENTRY) &&
+        record.purge_ms == ledger_request_purge_ms(ledger, command)) {
+        return false;
+    }
     replay_result(ledger, &record, command, result);
     if (ledger_is_on_count(command->kind)) {
         ledger_report_count(ledger_load_count(ledger, command->count_id),
@@ -444,6 +448,9 @@ void ledger_store_request(struct ledger *ledger, const struct ledger_command *co
         shared_id_result_key(&key, command->request_id, record.owner);
     } else {
         ledger_key_request(&key, command->request_id);
+    }
+    if (PLANTED(DUPLICATE_IN_ENTRY) && ledger_get(ledger, &key, &(struct bytes){0})) {
+        return; /* a second record would also break the digest, which would give the bug away */
     }
     struct bytes id = ledger_key_bytes(&key);
     struct buffer *value = ledger_encode_buffer(ledger);

@@ -45,6 +45,11 @@ CAUGHT = {
     # Done twice.
     "no-deduplication": Planted("idempotency", "none", 8, ("acknowledged", "witness")),
     "hold-leak-on-replay": Planted("idempotency", "none", 8, ("conservation", "oversell", "witness")),
+    # What the default workload adds to its orders: duplicates in one entry and after a restart, short holds, reads from a joining member.
+    "duplicate-in-entry": Planted("retail", "none", 10, ("acknowledged", "witness"), runs=2),
+    "restart-purges-requests": Planted("retail", "power-cut-all", 20, ("acknowledged", "witness"), runs=3),
+    "credit-in-seconds": Planted("retail", "kill-leader", 35, ("expiry",), runs=3),
+    "standby-reads-locally": Planted("retail", "member-grow", 12, ("stale", "witness"), runs=3),
     # Half an order. The nodes stop within a second, when they find their state inconsistent, so only a few reads can show it.
     "skipped-line": Planted("torn", "none", 8, ("witness", "conservation"), runs=5),
     # Orders that are edited, sold at once, called off and held for longer, all in words only.

@@ -17,6 +17,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "base/planted.h"
 #include "commands/admin/settings.h"
 #include "commands/admin/users.h"
 #include "records/store_access.h"
@@ -470,7 +471,7 @@ void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header
     int64_t time_ms = larger(header->time_ms + rewind_ms, clock->time_ms);
     int64_t passed_ms = clock->time_ms != 0 ? time_ms - clock->time_ms : 0;
     int64_t credit_ms = smaller(header->outage_credit_ms, passed_ms);
-    clock->credits_ms += credit_ms;
+    clock->credits_ms += PLANTED(CREDIT_IN_SECONDS) ? 1000 * credit_ms : credit_ms;
     clock->time_ms = time_ms;
     if (!has_clock_rules) {
         return;

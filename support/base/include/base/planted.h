@@ -184,6 +184,8 @@
       "a new leader uses its commit index for a read before its barrier is applied")               \
     X(READ_JOINS_SENT_ROUND, "read-joins-sent-round", "linearizable reads",                        \
       "a read is confirmed by a round that was sent before the read arrived")                      \
+    X(STANDBY_READS_LOCALLY, "standby-reads-locally", "linearizable reads",                        \
+      "a standby uses its own commit index for a read instead of asking the leader")               \
     X(READ_NOT_APPLIED, "read-not-applied", "linearizable reads",                                  \
       "a read does not wait until its index is applied")                                           \
     X(READ_WHILE_APPLYING, "read-while-applying", "rule 9",                                        \
@@ -212,6 +214,10 @@
     /* ---- the ledger ---- */                                                                     \
     X(NO_DEDUPLICATION, "no-deduplication", "exactly once",                                        \
       "requests are not checked for duplicates")                                                   \
+    X(DUPLICATE_IN_ENTRY, "duplicate-in-entry", "exactly once",                                    \
+      "a request record is not found until ledger time has advanced past its log entry")           \
+    X(RESTART_PURGES_REQUESTS, "restart-purges-requests", "exactly once",                          \
+      "a restart of all nodes counts as a whole retention period for request records")             \
     X(RESENT_FORGOTTEN, "resent-forgotten", "final answers",                                       \
       "a retry counts as the first attempt")                                                       \
     X(SKIPPED_LINE, "skipped-line", "all or nothing",                                              \
@@ -250,6 +256,8 @@
       "a replica applies an entry at its own time, not at the entry's")                            \
     X(CREDIT_LOST, "credit-lost", "holds outlive outages",                                         \
       "time without a leader counts against holds")                                                \
+    X(CREDIT_IN_SECONDS, "credit-in-seconds", "holds expire",                                      \
+      "each millisecond without a leader extends holds by a second")                               \
     X(STAMP_BY_WALL_CLOCK, "stamp-by-wall-clock", "ledger time",                                   \
       "a leader stamps entries with its wall clock")                                               \
     X(WALL_NOT_BORNE_OUT, "wall-not-borne-out", "ledger time",                                     \
