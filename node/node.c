@@ -109,7 +109,7 @@ static bool start_sibling_check(struct node *node, struct error *error)
         .callers = node->access.callers,
         .cluster_id = core_cluster_id(node->core),
         .predecessor_id = data_directory_predecessor(core_directory(node->core)),
-        .start_index = core_applier(node->core)->timeline.start_index,
+        .recovered_ms = core_timeline(node->core)->ancestors[0].left_ms,
         .peer_address = node->options->advertise_peer != NULL ? node->options->advertise_peer
                                                               : core_address(node->core),
         .is_replacement = node->peers.fence.is_replacement,
@@ -119,7 +119,7 @@ static bool start_sibling_check(struct node *node, struct error *error)
 
 static bool open_network(struct node *node, struct error *error)
 {
-    bool is_rehearsal = core_applier(node->core)->timeline.purpose != TIMELINE_SERVICE;
+    bool is_rehearsal = core_timeline(node->core)->purpose != TIMELINE_SERVICE;
     bool is_provisional;
     if (!provisional_detect(node->core, &is_provisional, error) ||
         (is_provisional &&

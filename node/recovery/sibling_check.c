@@ -12,8 +12,10 @@
 
 /* A checking node's refusals have this metadata, with the value "CLUSTER.PREDECESSOR". */
 #define METADATA_CHECKING "holdfast-checking"
-#define TIMEOUT_MS        5000
-#define INTERVAL_MS       250
+/* The status of a recovered cluster has this metadata, with the time of its recovery. */
+#define METADATA_RECOVERED "holdfast-recovered-ms"
+#define TIMEOUT_MS         5000
+#define INTERVAL_MS        250
 
 /* ---- answers ---- */
 
@@ -36,11 +38,12 @@ static bool is_sibling(const struct sibling_check_config *own, uint64_t cluster_
 
 /* Returns true if the answering node will dial this node and fence itself, as after a repeated
  * restore. A standby that has never connected does not count: the operator may have added this
- * machine before emptying its directory. Status has no time of recovery, so the start indexes stand
- * in for it. They are equal if both recoveries had the same high --above-index. */
+ * machine before emptying its directory. `recovered_ms` is the sibling's, or 0 if it is unknown. */
 static bool will_be_fenced(const struct sibling_check_config *own,
-                           const Holdfast__V1__StatusResponse *sibling)
+                           const Holdfast__V1__StatusResponse *sibling, int64_t recovered_ms)
 {
+    bool is_later = parse_id(sibling->cluster_id) == own->predecessor_id ||
+                    (recovered_ms > 0 && own->recovered_ms > recovered_ms);
     bool is_dialed = false;
     for (size_t i = 0; i < sibling->n_members; i++) {
         const Holdfast__V1__Member *member = sibling->members[i];
@@ -49,21 +52,23 @@ static bool will_be_fenced(const struct sibling_check_config *own,
         is_dialed |= has_joined && member->node_id != sibling->node_id &&
                      strcmp(member->peer_address, own->peer_address) == 0;
     }
-    return is_dialed && own->is_replacement && own->start_index >= sibling->timeline_start_index;
+    return is_dialed && own->is_replacement && is_later;
 }
 
-static void read_status(struct sibling_probe *probe, struct bytes reply)
+static void read_status(struct sibling_probe *probe, const struct rpc_outcome *outcome)
 {
     const struct sibling_check_config *own = &probe->owner->config;
     Holdfast__V1__StatusResponse *status =
-        holdfast__v1__status_response__unpack(NULL, reply.len, reply.data);
+        holdfast__v1__status_response__unpack(NULL, outcome->body.len, outcome->body.data);
     if (status == NULL) {
         error_set(&probe->problem, "its status is malformed");
         return;
     }
     uint64_t cluster_id = parse_id(status->cluster_id);
+    const char *recovered = rpc_outcome_metadata(outcome, METADATA_RECOVERED);
+    int64_t recovered_ms = recovered != NULL ? strtoll(recovered, NULL, 10) : 0;
     if (is_sibling(own, cluster_id, parse_id(status->predecessor_cluster_id)) && !status->fenced &&
-        status->removed_index == 0 && !will_be_fenced(own, status)) {
+        status->removed_index == 0 && !will_be_fenced(own, status, recovered_ms)) {
         probe->sibling_id = cluster_id;
     }
     holdfast__v1__status_response__free_unpacked(status, NULL);
@@ -88,7 +93,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
     probe->is_checking = false;
     probe->problem = (struct error){0};
     if (outcome->status == RPC_OK) {
-        read_status(probe, outcome->body);
+        read_status(probe, outcome);
     } else if (checking != NULL) {
         read_checking(probe, checking);
     } else if (!outcome->answered || outcome->status != RPC_UNAVAILABLE) {
@@ -251,6 +256,13 @@ void sibling_check_upkeep(struct sibling_check *check)
             ask_if_due(&check->probes[i]);
         }
     }
+}
+
+void sibling_check_describe(struct rpc_call *status_call, const struct ledger_timeline *timeline)
+{
+    char text[sizeof "-9223372036854775808"];
+    snprintf(text, sizeof text, "%" PRId64, timeline->ancestors[0].left_ms);
+    rpc_call_set_metadata(status_call, METADATA_RECOVERED, text);
 }
 
 bool sibling_check_admits(const struct sibling_check *check, struct rpc_call *call,

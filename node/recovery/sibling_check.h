@@ -26,6 +26,7 @@
 
 #include "access/callers.h"
 #include "config/options.h"
+#include "ledger/timeline.h"
 #include "rpc/server.h"
 
 enum sibling_check_state {
@@ -41,7 +42,7 @@ struct sibling_check_config {
     const struct callers *callers; /* has the admin token; NULL if access control is off */
     uint64_t cluster_id;
     uint64_t predecessor_id;
-    uint64_t start_index;     /* of the timeline; higher for a later recovery */
+    int64_t recovered_ms;     /* the time of this cluster's recovery */
     const char *peer_address; /* at which other nodes reach this one */
     bool is_replacement;      /* this cluster fences earlier ones */
 };
@@ -77,6 +78,8 @@ bool sibling_check_start(struct sibling_check *check, const struct sibling_check
                          struct error *error);
 /* Sends the calls that are due, and updates `state`. Call it periodically. */
 void sibling_check_upkeep(struct sibling_check *check);
+/* Adds what a sibling needs to know to the status of a recovered cluster. */
+void sibling_check_describe(struct rpc_call *status_call, const struct ledger_timeline *timeline);
 /* Returns false, and sets `denial`, for a method of a node that has not passed. The refusal may
  * name clusters, so authenticate the call first. */
 bool sibling_check_admits(const struct sibling_check *check, struct rpc_call *call,

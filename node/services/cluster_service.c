@@ -14,6 +14,7 @@
 #include "handlers.h"
 #include "member_view.h"
 #include "port_probes.h"
+#include "recovery/sibling_check.h"
 #include "requests/cluster_guard.h"
 #include "requests/proto_time.h"
 #include "requests/read_only.h"
@@ -96,6 +97,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     if (timeline->id == core_cluster_id(peers->core)) {
         response.branch_index = timeline->branch_index;
         response.timeline_start_index = timeline->start_index;
+        sibling_check_describe(call, timeline);
     }
     response.remote = cluster_is_remote(peers);
     response.node_id = peers->options->id;

@@ -237,7 +237,7 @@ class Siblings(SiblingCase):
 
     def test_a_restore_that_cannot_fence_the_sibling_yields_at_a_members_address(self):
         first = self.nodes[0]
-        self.restore_on([first])
+        self.restore_on([first], "--above-index", 8 * 10**13)  # a higher start index does not make it the later one
         earlier = first.data.rename(f"{first.data}-earlier")
         self.grow_first_restore()
         self.restore_on([first], *NO_FENCE)
