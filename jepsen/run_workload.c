@@ -25,6 +25,7 @@
 #include <holdfast/holdfast.h>
 
 #include "base/limits.h"
+#include "base/released.h"
 #include "clock.h"
 #include "load.h"
 #include "report.h"
@@ -133,6 +134,32 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
 
 /* ---- the run ---- */
 
+/* Returns false if the cluster's ledger version is older than the checkers require. It asks only
+ * the first endpoint, and passes if that is unreachable, because the other nodes may be serving. */
+static bool check_ledger_version(const struct arguments *arguments, struct error *error)
+{
+    hf_options options;
+    hf_status *status = NULL;
+    hf_options_init(&options);
+    options.endpoints = arguments->endpoints;
+    options.timeout_ms = (uint32_t)arguments->timeout_ms;
+    hf_client *client = hf_client_open(&options);
+    char first[LIMIT_ADDRESS_BYTES + 1];
+    snprintf(first, sizeof first, "%.*s", (int)strcspn(arguments->endpoints, ","),
+             arguments->endpoints);
+    bool is_older = client != NULL && hf_get_status(client, first, NULL, &status) == HF_OK &&
+                    status->ledger_version < RELEASED_LEDGER_VERSION;
+    if (is_older) {
+        error_set(error,
+                  "the ledger has version %u, but the checkers need version %u; run holdfast "
+                  "cluster upgrade --to %u",
+                  status->ledger_version, RELEASED_LEDGER_VERSION, RELEASED_LEDGER_VERSION);
+    }
+    hf_free(status);
+    hf_client_close(client);
+    return !is_older;
+}
+
 static const char *endpoints_of(void *context, uint32_t client_number)
 {
     const struct arguments *arguments = context;
@@ -218,6 +245,9 @@ static bool run_load(struct load *load, uint64_t time_s, struct error *error)
 
 static bool run(struct arguments *arguments, const struct workload *workload, struct error *error)
 {
+    if (!check_ledger_version(arguments, error)) {
+        return false;
+    }
     if (mkdir(arguments->store, 0755) != 0 && errno != EEXIST) {
         return error_set(error, "%s: can't be created: %s", arguments->store, strerror(errno));
     }

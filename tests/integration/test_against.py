@@ -95,6 +95,12 @@ class Against(harness.TestCase):
         self.assertEqual(process.returncode, 0, output)
         self.assertRegex(output, r"(?m)^shelf +valid")
 
+    def test_a_ledger_version_that_the_checkers_do_not_support(self):
+        cluster = self.open_cluster(1, ledger_version=6)
+        process = self.against(f"{cluster.endpoints},127.0.0.1:1", "single", self.directory / "old", "--time", 1)
+        self.assertIn("the ledger has version 6, but the checkers need version 7", self.finish(process))
+        self.assertEqual(process.returncode, 2)
+
     def test_what_cannot_be_run(self):
         process = self.against("127.0.0.1:1", "single", self.directory / "nobody", "--timeout", 300)
         self.assertIn("can't be set", self.finish(process))
