@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "core/membership/members.h"
 #include "daemon/log.h"
 #include "holdfast/v1/cluster.pb-c.h"
 #include "rpc/client.h"
@@ -12,8 +13,11 @@
 
 /* A checking node's refusals have this metadata, with the value "CLUSTER.PREDECESSOR". */
 #define METADATA_CHECKING "holdfast-checking"
-/* The status of a recovered cluster has this metadata, with the time of its recovery. */
+/* The status of a recovered cluster has the time of its recovery as metadata, and the ids of the
+ * members that have never connected, each in brackets. */
 #define METADATA_RECOVERED "holdfast-recovered-ms"
+#define METADATA_UNJOINED  "holdfast-unjoined"
+#define UNJOINED_FORMAT    "[%" PRIu64 "]"
 #define TIMEOUT_MS         5000
 #define INTERVAL_MS        250
 
@@ -36,20 +40,29 @@ static bool is_sibling(const struct sibling_check_config *own, uint64_t cluster_
            (predecessor_id == own->predecessor_id || predecessor_id == own->cluster_id);
 }
 
+static bool has_joined(const struct rpc_outcome *outcome, uint64_t member_id)
+{
+    const char *unjoined = rpc_outcome_metadata(outcome, METADATA_UNJOINED);
+    char item[sizeof "[18446744073709551615]"];
+    snprintf(item, sizeof item, UNJOINED_FORMAT, member_id);
+    return unjoined == NULL || strstr(unjoined, item) == NULL;
+}
+
 /* Returns true if the answering node will dial this node and fence itself, as after a repeated
  * restore. A standby that has never connected does not count: the operator may have added this
- * machine before emptying its directory. `recovered_ms` is the sibling's, or 0 if it is unknown. */
+ * machine before emptying its directory. */
 static bool will_be_fenced(const struct sibling_check_config *own,
-                           const Holdfast__V1__StatusResponse *sibling, int64_t recovered_ms)
+                           const Holdfast__V1__StatusResponse *sibling,
+                           const struct rpc_outcome *outcome)
 {
+    const char *recovered = rpc_outcome_metadata(outcome, METADATA_RECOVERED);
+    int64_t recovered_ms = recovered != NULL ? strtoll(recovered, NULL, 10) : 0;
     bool is_later = parse_id(sibling->cluster_id) == own->predecessor_id ||
                     (recovered_ms > 0 && own->recovered_ms > recovered_ms);
     bool is_dialed = false;
     for (size_t i = 0; i < sibling->n_members; i++) {
         const Holdfast__V1__Member *member = sibling->members[i];
-        bool has_joined =
-            member->role == HOLDFAST__V1__MEMBER__ROLE__VOTER || member->client_address[0] != '\0';
-        is_dialed |= has_joined && member->node_id != sibling->node_id &&
+        is_dialed |= has_joined(outcome, member->node_id) && member->node_id != sibling->node_id &&
                      strcmp(member->peer_address, own->peer_address) == 0;
     }
     return is_dialed && own->is_replacement && is_later;
@@ -65,10 +78,8 @@ static void read_status(struct sibling_probe *probe, const struct rpc_outcome *o
         return;
     }
     uint64_t cluster_id = parse_id(status->cluster_id);
-    const char *recovered = rpc_outcome_metadata(outcome, METADATA_RECOVERED);
-    int64_t recovered_ms = recovered != NULL ? strtoll(recovered, NULL, 10) : 0;
     if (is_sibling(own, cluster_id, parse_id(status->predecessor_cluster_id)) && !status->fenced &&
-        status->removed_index == 0 && !will_be_fenced(own, status, recovered_ms)) {
+        status->removed_index == 0 && !will_be_fenced(own, status, outcome)) {
         probe->sibling_id = cluster_id;
     }
     holdfast__v1__status_response__free_unpacked(status, NULL);
@@ -258,11 +269,25 @@ void sibling_check_upkeep(struct sibling_check *check)
     }
 }
 
-void sibling_check_describe(struct rpc_call *status_call, const struct ledger_timeline *timeline)
+void sibling_check_describe(struct rpc_call *status_call, const struct core *core)
 {
-    char text[sizeof "-9223372036854775808"];
-    snprintf(text, sizeof text, "%" PRId64, timeline->ancestors[0].left_ms);
-    rpc_call_set_metadata(status_call, METADATA_RECOVERED, text);
+    char time[sizeof "-9223372036854775808"];
+    snprintf(time, sizeof time, "%" PRId64, core_timeline(core)->ancestors[0].left_ms);
+    rpc_call_set_metadata(status_call, METADATA_RECOVERED, time);
+
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(core_replica(core), members, LIMIT_NODES);
+    struct buffer unjoined = {0};
+    for (size_t i = 0; i < count; i++) {
+        if (!core_has_joined(core, members[i].id)) {
+            buffer_printf(&unjoined, UNJOINED_FORMAT, members[i].id);
+        }
+    }
+    if (unjoined.len > 0) {
+        buffer_append(&unjoined, "", 1);
+        rpc_call_set_metadata(status_call, METADATA_UNJOINED, (const char *)unjoined.data);
+    }
+    buffer_free(&unjoined);
 }
 
 bool sibling_check_admits(const struct sibling_check *check, struct rpc_call *call,

@@ -26,7 +26,7 @@
 
 #include "access/callers.h"
 #include "config/options.h"
-#include "ledger/timeline.h"
+#include "core/core.h"
 #include "rpc/server.h"
 
 enum sibling_check_state {
@@ -79,7 +79,7 @@ bool sibling_check_start(struct sibling_check *check, const struct sibling_check
 /* Sends the calls that are due, and updates `state`. Call it periodically. */
 void sibling_check_upkeep(struct sibling_check *check);
 /* Adds what a sibling needs to know to the status of a recovered cluster. */
-void sibling_check_describe(struct rpc_call *status_call, const struct ledger_timeline *timeline);
+void sibling_check_describe(struct rpc_call *status_call, const struct core *core);
 /* Returns false, and sets `denial`, for a method of a node that has not passed. The refusal may
  * name clusters, so authenticate the call first. */
 bool sibling_check_admits(const struct sibling_check *check, struct rpc_call *call,

@@ -97,7 +97,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     if (timeline->id == core_cluster_id(peers->core)) {
         response.branch_index = timeline->branch_index;
         response.timeline_start_index = timeline->start_index;
-        sibling_check_describe(call, timeline);
+        sibling_check_describe(call, peers->core);
     }
     response.remote = cluster_is_remote(peers);
     response.node_id = peers->options->id;

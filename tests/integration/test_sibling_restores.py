@@ -177,6 +177,22 @@ class Siblings(SiblingCase):
         wait_until(lambda: "does not serve" in str(first.log_events("peer-disconnected")), "no refusal", 30)
         self.assertFalse(status(first).fenced or status(first).split_brain)
 
+    def test_a_later_restore_replaces_a_restarted_sibling_at_its_standbys_address(self):
+        first, second, _ = self.nodes
+        self.restore_on([first])
+        self.start_and_decide([first])
+        second.id = 2
+        self.start_empty(second)
+        self.verb("cluster", "add", 2, second.peer_address, "--node", second.client_address)
+        self.verb("order", "sell", "order-1", "MUG=1", node=first)
+        wait_until(second.serving, "the standby does not join", 30)
+        for node in (second, first):
+            self.assertEqual(node.terminate(), 0)
+        self.assertEqual(self.start_and_decide([first]), [first])
+        self.restore_on([second])
+        self.assertEqual(self.start_and_decide([second]), [second])
+        self.wait_fenced([first])
+
     def test_restores_that_were_given_the_same_peer_address(self):
         first, second, third = self.nodes
         for node in self.nodes:
