@@ -41,7 +41,7 @@ class LostOffsets(PartitionCase):
         kafka_admin.delete_group(self.broker.admin_address, self.group["group.id"])  # as when its offsets expire
         gateway = self.new_gateway()
         gateway.start()
-        self.wait_for_advice(gateway, f"of topic {self.place.events}", "reconcile the last minute")
+        self.wait_for_advice(gateway, f"of topic {self.place.events}", "reconcile the events after them")
         self.wait_for_metrics(gateway, consuming=0, publishing=1, events_total=0)
         self.assertEqual(gateway.log_events("first start on Kafka") + gateway.log_events(OFFSETS), [])
         return gateway

@@ -380,7 +380,7 @@ static bool keep_chosen_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_l
                  "Kafka has lost the offset of partition %d of topic %s. Write the last logged "
                  "`Kafka offsets` to FILE, one per line, and run: kafka-consumer-groups "
                  "--bootstrap-server BROKER --group %s --reset-offsets --from-file FILE --execute. "
-                 "If they are not exact, as after a crash, reconcile the last minute's events "
+                 "If they are not exact, as after a crash, reconcile the events after them "
                  "(docs/reference/brokers.md)",
                  (int)entry->partition, entry->topic, group);
         rd_kafka_topic_partition_list_del(partitions, entry->topic, entry->partition);
