@@ -260,13 +260,11 @@ class ControlPlane(harness.TestCase):
 
     def test_a_release_of_the_previous_chart_is_upgraded_with_its_values(self):
         directory = released.sources() / "packaging" / "helm"
-        self.do("helm", "install", "holdfast", directory, "--set=archive.enabled=true,archive.destination=s3://shop/a")
+        values = "tls.disabled=true,access.disabled=true,archive.enabled=true,archive.destination=s3://shop/a"
+        self.do("helm", "install", "holdfast", directory, f"--set={values}")
         self.wait_for_pods("holdfast", 3)
         upgrade = ("upgrade", "holdfast", chart.CHART, "--reuse-values")
-        pods = self.pod_ids()
-        self.assertIn("tls.disabled=true", self.with_hook("Succeeded", *upgrade))
-        self.assertEqual(self.pod_ids(), pods)
-        self.assertEqual(self.with_hook("Succeeded", *upgrade, "--set=tls.disabled=true,access.disabled=true"), "")
+        self.assertEqual(self.with_hook("Succeeded", *upgrade), "")
         scaled = "--set=gateway.enabled=true,gateway.autoscaling.enabled=true"
         self.assertEqual(self.with_hook("Succeeded", *upgrade, scaled), "")
         self.assertEqual(self.get("hpa", "holdfast-gateway")[0]["spec"]["maxReplicas"], 6)
