@@ -267,7 +267,7 @@ bool fence_default_for_start(const struct node_options *options,
 {
     struct buffer empty = {0};
     struct listening listening;
-    char host[NI_MAXHOST];
+    char host[NI_MAXHOST] = "";
     bool is_confirmed;
     if (options->advertise_peer == NULL ||
         (!is_rehearsal && strcmp(options->advertise_peer, listed_address) == 0)) {
