@@ -10,7 +10,7 @@ from pathlib import Path
 import installs
 
 # Each LLVM release formats differently and has checks of its own. Debian 12 and 13 both package this one.
-LLVM = 19
+LLVM = 22
 BUILD = Path(os.environ.get("HOLDFAST_BUILD", "build"))
 
 

@@ -4,11 +4,24 @@
 
 readonly LIBRAFT=$PWD/build/deps/libraft
 
+# Debian 12 and 13 have no GCC 16, but both have this compiler. Debian 12 has it in its security archive.
+readonly CLANG=clang-22
+
+# Tests whether cc is a compiler that meson.build accepts.
+default_compiler_works() {
+    printf '#if __GNUC__ < 16 && __clang_major__ < 22\n#error\n#endif\n' | cc -E - >/dev/null 2>&1
+}
+
+# The compiler's package, unless the user has named a compiler in CC or the default one works.
+COMPILER=()
+[ -n "${CC:-}" ] || default_compiler_works || COMPILER=("$CLANG")
+readonly COMPILER
+
 # What building the programs needs:
 readonly BUILDERS=(
     ca-certificates
+    "${COMPILER[@]}"
     debian-archive-keyring
-    gcc
     libc6-dev
     libcurl4-openssl-dev
     libexpat1-dev
@@ -56,13 +69,14 @@ readonly QUICK_PACKAGES=(
 # What the gate (./dev test --gate) needs in addition to the quick suite:
 readonly GATE_PACKAGES=(
     chromium
-    clang-format-19
-    clang-tidy-19
+    clang-format-22
+    clang-tidy-22
     curl
     faketime
     git
     iproute2
     jq
+    libclang-rt-22-dev
     procps
     python3-jsonschema
     python3-venv
@@ -74,10 +88,9 @@ readonly GATE_PACKAGES=(
 )
 # What the full suite needs in addition to the gate:
 readonly FULL_PACKAGES=(
-    clang
+    "$CLANG"
     debhelper
     fakeroot
-    libclang-rt-dev
     mariadb-client-core
     mariadb-server-core
     nginx
@@ -248,6 +261,17 @@ need() {
     if ! has_system_libraft; then
         [ -e "$LIBRAFT" ] || say "fetching libraft (takes a minute or two)"
         packaging/libraft "$LIBRAFT"
+    fi
+}
+
+# with_compiler COMMAND...: runs it with CC set, if BUILDERS has a compiler. Meson adds ccache only to a default compiler.
+with_compiler() {
+    if [ -n "${CC:-}" ] || [ ${#COMPILER[@]} -eq 0 ]; then
+        "$@"
+    elif command -v ccache >/dev/null; then
+        CC="ccache $CLANG" "$@"
+    else
+        CC=$CLANG "$@"
     fi
 }
 
