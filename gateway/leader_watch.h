@@ -8,7 +8,6 @@
 #ifndef GATEWAY_LEADER_WATCH_H
 #define GATEWAY_LEADER_WATCH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <holdfast/holdfast.h>

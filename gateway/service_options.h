@@ -2,7 +2,6 @@
 #ifndef GATEWAY_SERVICE_OPTIONS_H
 #define GATEWAY_SERVICE_OPTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct service_options {

@@ -19,7 +19,7 @@
 /* Lots and channels have a lower limit than other ids. Their commands enforce it. */
 static bool refuse_id(unsigned number, struct bytes id, struct error *error)
 {
-    _Static_assert(LIMIT_LOT_BYTES == LIMIT_CHANNEL_BYTES, "one message states both limits");
+    static_assert(LIMIT_LOT_BYTES == LIMIT_CHANNEL_BYTES, "one message states both limits");
     const char *name = ledger_fields[number].name;
     if (number != LEDGER_FIELD_lot && number != LEDGER_FIELD_channel) {
         return ledger_id_check(name, id, error);

@@ -20,8 +20,8 @@ static inline const char *text_fault(struct bytes text)
     return memchr(text.data, 0, text.len) != NULL ? "contains a NUL" : "is not UTF-8";
 }
 
-_Static_assert(LIMIT_ID_BYTES == 255 && LIMIT_TEXT_BYTES == 255,
-               "ids and texts must have the same limit, because one function checks both");
+static_assert(LIMIT_ID_BYTES == 255 && LIMIT_TEXT_BYTES == 255,
+              "ids and texts must have the same limit, because one function checks both");
 
 static inline const char *id_fault(struct bytes id)
 {

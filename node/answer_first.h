@@ -16,7 +16,6 @@
 #ifndef NODE_ANSWER_FIRST_H
 #define NODE_ANSWER_FIRST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Maximum deferral. If the disk is slower than this, the entry is applied during the write. */

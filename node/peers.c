@@ -170,7 +170,7 @@ static struct fence_sighting sighting_of(const struct peers *peers,
  * if it comes from a trial restore, which replaces no cluster. */
 static struct ancestry on_recall_ancestry(void *context)
 {
-    _Static_assert(TIMELINE_ANCESTORS <= ANCESTRY_CLUSTERS, "a hello has all ancestors");
+    static_assert(TIMELINE_ANCESTORS <= ANCESTRY_CLUSTERS, "a hello has all ancestors");
     const struct core *core = ((const struct peers *)context)->core;
     const struct ledger_timeline *timeline = core_timeline(core);
     struct ancestry ancestry = {0};

@@ -4,7 +4,7 @@
 
 #include <assert.h>
 
-_Static_assert(LIMIT_PEERS_KNOWN > LIMIT_NODES, "a full table must contain a non-member");
+static_assert(LIMIT_PEERS_KNOWN > LIMIT_NODES, "a full table must contain a non-member");
 
 static bool contains(const struct refusals *refusals, uint64_t id)
 {

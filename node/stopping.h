@@ -18,7 +18,6 @@
 #ifndef NODE_STOPPING_H
 #define NODE_STOPPING_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Time allowed for the transfer, in election timeouts: one for followers to catch up, and one for

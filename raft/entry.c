@@ -22,7 +22,7 @@ struct entry_box {
 
 static struct entry_box *box_of(struct entry *entry)
 {
-    _Static_assert(offsetof(struct entry_box, entry) == 0, "the entry must be the first member");
+    static_assert(offsetof(struct entry_box, entry) == 0, "the entry must be the first member");
     return (struct entry_box *)entry;
 }
 

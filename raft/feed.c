@@ -38,13 +38,13 @@
 #include "configuration.h"
 #include "replica_internal.h"
 
-_Static_assert((int)RAFT_COMMAND == (int)ENTRY_COMMAND && (int)RAFT_BARRIER == (int)ENTRY_BARRIER &&
-                   (int)RAFT_CHANGE == (int)ENTRY_CHANGE,
-               "entry types are libraft's");
-_Static_assert((int)RAFT_FOLLOWER == (int)REPLICA_FOLLOWER &&
-                   (int)RAFT_CANDIDATE == (int)REPLICA_CANDIDATE &&
-                   (int)RAFT_LEADER == (int)REPLICA_LEADER,
-               "states are libraft's");
+static_assert((int)RAFT_COMMAND == (int)ENTRY_COMMAND && (int)RAFT_BARRIER == (int)ENTRY_BARRIER &&
+                  (int)RAFT_CHANGE == (int)ENTRY_CHANGE,
+              "entry types are libraft's");
+static_assert((int)RAFT_FOLLOWER == (int)REPLICA_FOLLOWER &&
+                  (int)RAFT_CANDIDATE == (int)REPLICA_CANDIDATE &&
+                  (int)RAFT_LEADER == (int)REPLICA_LEADER,
+              "states are libraft's");
 
 static const char *event_name(enum raft_event_type type)
 {

@@ -28,7 +28,7 @@
  * leader. A leader needs one slot for each in-flight entry. The 8 extra slots cover the two entries
  * that begin a term (libraft's no-op and the barrier), with a margin. */
 #define WRITES_KEPT_FREE (LIMIT_INFLIGHT_ENTRIES + 8)
-_Static_assert(WRITES_KEPT_FREE < LIMIT_LOG_WRITES, "a follower must be able to write too");
+static_assert(WRITES_KEPT_FREE < LIMIT_LOG_WRITES, "a follower must be able to write too");
 
 /* The format version of the messages fed to libraft. Version 2 is the first that has the pre-vote
  * flag. */

@@ -13,7 +13,6 @@
 #ifndef RAFT_SENT_RANGE_H
 #define RAFT_SENT_RANGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The consecutive entries that were last sent to a peer over the current connection. */

@@ -5,7 +5,6 @@
 #ifndef RPC_DEADLINE_QUEUE_H
 #define RPC_DEADLINE_QUEUE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,6 @@
 #ifndef RPC_DEFERRED_QUEUE_H
 #define RPC_DEFERRED_QUEUE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

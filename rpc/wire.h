@@ -6,7 +6,6 @@
 #ifndef RPC_WIRE_H
 #define RPC_WIRE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

@@ -54,7 +54,7 @@ struct caller {
     uint64_t began_ns;
 };
 
-_Noreturn static void fail(const char *what, const char *why)
+[[noreturn]] static void fail(const char *what, const char *why)
 {
     fprintf(stderr, "etcd_load: %s: %s\n", what, why);
     exit(1);

@@ -74,7 +74,7 @@ struct waiter {
     hf_verdict verdict;
 };
 
-static _Thread_local struct error last_error;
+static thread_local struct error last_error;
 
 const char *hf_last_error(void)
 {

@@ -115,7 +115,7 @@ size_t endpoints_choose_bounded(const struct endpoints *endpoints, uint64_t rand
 
 size_t endpoints_choose_untried(const struct endpoints *endpoints, size_t index, uint64_t *tried)
 {
-    _Static_assert(LIMIT_CLIENT_ENDPOINTS <= 64, "each endpoint needs a bit");
+    static_assert(LIMIT_CLIENT_ENDPOINTS <= 64, "each endpoint needs a bit");
     for (size_t step = 0; step < endpoints->count; step++) {
         size_t next = (index + step) % endpoints->count;
         if (endpoint_is_usable(&endpoints->items[next]) && (*tried >> next & 1) == 0) {

@@ -14,7 +14,7 @@
 /* Checks at compile time that each public HF_* constant has the number that the ledger uses for
  * that verdict. */
 #define X(name, number, http, text)                                                                \
-    _Static_assert((int)HF_##name == (number), "the public header has the ledger's numbers");
+    static_assert((int)HF_##name == (number), "the public header has the ledger's numbers");
 VERDICTS(X)
 #undef X
 

@@ -10,7 +10,6 @@
 #ifndef CLIENT_RETRY_H
 #define CLIENT_RETRY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "holdfast/holdfast.h"

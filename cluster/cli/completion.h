@@ -6,7 +6,6 @@
 #define CLUSTER_COMPLETION_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 struct completion {

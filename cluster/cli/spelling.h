@@ -11,7 +11,6 @@
 #ifndef CLUSTER_SPELLING_H
 #define CLUSTER_SPELLING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct spelling {

@@ -8,7 +8,6 @@
 #ifndef CLUSTER_HISTOGRAM_H
 #define CLUSTER_HISTOGRAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define HISTOGRAM_SUB_BITS 7

@@ -167,8 +167,8 @@ void json_field_time(struct json *json, const char *key, int64_t time_ms)
 /* The times of a list are often on the same day, so the last date is kept. */
 static const struct tm *date_at(time_t midnight)
 {
-    static _Thread_local time_t known = 1; /* not a midnight */
-    static _Thread_local struct tm date;
+    static thread_local time_t known = 1; /* not a midnight */
+    static thread_local struct tm date;
     if (midnight != known) {
         gmtime_r(&midnight, &date);
         known = midnight;

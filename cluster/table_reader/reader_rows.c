@@ -10,7 +10,7 @@
 
 /* The console applies a file in one batch. */
 #define MAX_ROWS LIMIT_BATCH_COMMANDS
-_Static_assert(MAX_ROWS == 10000, "the message and the manual state this number");
+static_assert(MAX_ROWS == 10000, "the message and the manual state this number");
 
 static bool check_row_count(const struct import *import, size_t count, struct line_errors *errors)
 {

@@ -7,7 +7,6 @@
 #ifndef GATEWAY_LATE_ORDERS_H
 #define GATEWAY_LATE_ORDERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -29,8 +29,8 @@ const struct checker checkers[] = {
     {"logs", NULL},
 };
 const uint32_t checker_count = sizeof checkers / sizeof *checkers;
-_Static_assert(sizeof checkers / sizeof *checkers <= CHECKERS_MAX,
-               "an analysis must have a slot for every checker");
+static_assert(sizeof checkers / sizeof *checkers <= CHECKERS_MAX,
+              "an analysis must have a slot for every checker");
 
 void analysis_run(struct analysis *analysis, const struct history *history, const char *logs,
                   const struct check_options *options)

@@ -110,7 +110,7 @@ struct operation {
     unsigned from_condition : 3; /* enum event_condition */
     unsigned condition : 3;
 };
-_Static_assert(sizeof(struct operation) <= 96, "a history of a million operations must stay small");
+static_assert(sizeof(struct operation) <= 96, "a history of a million operations must stay small");
 
 static inline bool operation_answered(const struct operation *operation)
 {

@@ -8,7 +8,6 @@
 #ifndef JEPSEN_INTERRUPT_H
 #define JEPSEN_INTERRUPT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"

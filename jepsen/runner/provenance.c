@@ -7,7 +7,6 @@
 #include <libgen.h>
 #include <limits.h>
 #include <spawn.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -12,7 +12,6 @@
 #ifndef JEPSEN_DISK_H
 #define JEPSEN_DISK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"

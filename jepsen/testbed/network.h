@@ -18,7 +18,6 @@
 #ifndef JEPSEN_NETWORK_H
 #define JEPSEN_NETWORK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"

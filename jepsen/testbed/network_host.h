@@ -11,7 +11,6 @@
 #ifndef JEPSEN_NETWORK_HOST_H
 #define JEPSEN_NETWORK_HOST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"

@@ -138,8 +138,9 @@ static void build_environment(const struct nodes *nodes, const struct node *node
 }
 
 /* Executes holdfastd in the forked child. Must not call anything that takes a lock. */
-static _Noreturn void exec_node(struct nodes *nodes, uint32_t id, int log, int null_fd,
-                                const struct strings *arguments, const struct strings *environment)
+[[noreturn]] static void exec_node(struct nodes *nodes, uint32_t id, int log, int null_fd,
+                                   const struct strings *arguments,
+                                   const struct strings *environment)
 {
     struct error error = {.text = ""};
     sigset_t none;

@@ -18,8 +18,6 @@
 #ifndef JEPSEN_SANDBOX_H
 #define JEPSEN_SANDBOX_H
 
-#include <stdbool.h>
-
 #include "base/error.h"
 
 /* Enters the sandbox. On success, returns true in the inner process and never returns in the outer

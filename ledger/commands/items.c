@@ -19,9 +19,8 @@
  * index row, and four rows cost about as much as one order line. */
 #define TEXT_BYTES_PER_LINE 8
 
-_Static_assert(1 + sizeof(struct item_term) + LIMIT_ID_BYTES <=
-                   sizeof((struct ledger_key *)0)->data,
-               "a key has room for a term and a SKU");
+static_assert(1 + sizeof(struct item_term) + LIMIT_ID_BYTES <= sizeof((struct ledger_key *)0)->data,
+              "a key has room for a term and a SKU");
 
 bool item_record_decode(struct bytes value, struct item_record *item, struct error *error)
 {

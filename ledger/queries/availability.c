@@ -12,7 +12,7 @@
 #include "ledger/hints.h"
 #include "records/store_access.h"
 
-_Static_assert(LIMIT_POOL_WAREHOUSES <= INT64_MAX / LIMIT_QUANTITY, "a pool's sum cannot overflow");
+static_assert(LIMIT_POOL_WAREHOUSES <= INT64_MAX / LIMIT_QUANTITY, "a pool's sum cannot overflow");
 
 /* Recomputes the blocked and short-dated units in memory, as Reserve would before its check.
  * Returns the number of lots that were read. */

@@ -9,7 +9,6 @@
 #include "records/record_cache.h"
 
 #include <assert.h>
-#include <stdalign.h>
 #include <stddef.h>
 #include <stdlib.h>
 

@@ -40,7 +40,7 @@ struct order_step {
     uint8_t kind;
 };
 
-_Static_assert(LIMIT_REPORT_DAYS < UINT16_MAX, "a day must fit in order_step.day");
+static_assert(LIMIT_REPORT_DAYS < UINT16_MAX, "a day must fit in order_step.day");
 
 /*
  * Returns the index of the day that contains time_ms. Days are numbered backwards: day 0 is the

@@ -12,7 +12,7 @@
 
 /* The figures are packed as 64-bit words, whether they are integers or reals. */
 enum { FIGURE_WORDS = sizeof(struct report_figures) / sizeof(uint64_t), MAX_VARINT_BYTES = 10 };
-_Static_assert(FIGURE_WORDS <= 32, "each figure needs a bit in packed_row.nonzero");
+static_assert(FIGURE_WORDS <= 32, "each figure needs a bit in packed_row.nonzero");
 
 /* Each row needs a pointer in the sorted array, and another in the sort's copy of that array. */
 enum { SORT_BYTES = 2 * sizeof(void *) };

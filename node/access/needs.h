@@ -5,8 +5,6 @@
 #ifndef NODE_ACCESS_NEEDS_H
 #define NODE_ACCESS_NEEDS_H
 
-#include <stdbool.h>
-
 /* The path of the method through which the console uploads a file (tables/table_service.h). */
 #define READ_TABLE_PATH "/holdfast.console.Tables/ReadTable"
 

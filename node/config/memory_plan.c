@@ -15,9 +15,9 @@
 #define MAX_LONG_READ_BYTES   (UINT64_C(512) << 20)
 #define MIN_BLOCK_CACHE_BYTES (8u << 20)
 
-_Static_assert(DISK_RESERVE_BYTES >=
-                   LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * MAX_WRITE_BUFFER_BYTES,
-               "the disk reserve must hold the largest write buffers");
+static_assert(DISK_RESERVE_BYTES >=
+                  LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * MAX_WRITE_BUFFER_BYTES,
+              "the disk reserve must hold the largest write buffers");
 
 struct memory_plan memory_plan_of(uint64_t bytes)
 {

@@ -351,7 +351,7 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_CONFIG] = CONFIG_OPTION_ROW,
 };
 
-_Static_assert(OPTION_COUNT <= MAX_OPTION_ROWS, "OPTION_COUNT must not exceed MAX_OPTION_ROWS");
+static_assert(OPTION_COUNT <= MAX_OPTION_ROWS, "OPTION_COUNT must not exceed MAX_OPTION_ROWS");
 
 const struct option_list node_option_list = {
     .program = "holdfastd",

@@ -304,7 +304,7 @@ static struct ballot ballot_at(const struct digests *digests, const struct compa
 /* A subset of a ballot. Bit i stands for reports[i]. */
 typedef unsigned voter_set;
 
-_Static_assert(LIMIT_NODES < 16, "all subsets of the voters must be enumerable");
+static_assert(LIMIT_NODES < 16, "all subsets of the voters must be enumerable");
 
 static bool share_lineage(const struct report *one, const struct report *other)
 {

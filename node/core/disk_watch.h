@@ -29,7 +29,6 @@
 #ifndef NODE_CORE_DISK_WATCH_H
 #define NODE_CORE_DISK_WATCH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"

@@ -22,7 +22,6 @@
 #ifndef NODE_CORE_READS_H
 #define NODE_CORE_READS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/queue.h>

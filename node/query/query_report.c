@@ -12,8 +12,8 @@
 #include "requests/reply.h"
 #include "requests/reply_parts.h"
 
-_Static_assert((int)REPORT_MOVEMENTS == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_MOVEMENTS,
-               "the kinds must match the API's");
+static_assert((int)REPORT_MOVEMENTS == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_MOVEMENTS,
+              "the kinds must match the API's");
 
 static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t *ms,
                            struct error *error)

@@ -7,10 +7,10 @@
 #include "requests/proto_time.h"
 #include "requests/reply.h"
 
-_Static_assert((int)SETTING_DURATION == (int)HOLDFAST__V1__SETTING__KIND__DURATION &&
-                   (int)SETTING_NUMBER == (int)HOLDFAST__V1__SETTING__KIND__NUMBER &&
-                   (int)SETTING_SWITCH == (int)HOLDFAST__V1__SETTING__KIND__SWITCH,
-               "the kinds must match the API's");
+static_assert((int)SETTING_DURATION == (int)HOLDFAST__V1__SETTING__KIND__DURATION &&
+                  (int)SETTING_NUMBER == (int)HOLDFAST__V1__SETTING__KIND__NUMBER &&
+                  (int)SETTING_SWITCH == (int)HOLDFAST__V1__SETTING__KIND__SWITCH,
+              "the kinds must match the API's");
 
 bool query_run_get_settings(struct query_run *run, const void *decoded)
 {

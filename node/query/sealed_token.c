@@ -15,7 +15,7 @@
 /* Room for the longest token, with its padding, nonce and tag. */
 #define MAX_DIGITS (LIMIT_PAGE_TOKEN_BYTES + 4 * PADDING_BYTES)
 
-_Static_assert(sizeof((struct peer_page_key *)NULL)->bytes == SEAL_KEY_BYTES, "a page key seals");
+static_assert(sizeof((struct peer_page_key *)NULL)->bytes == SEAL_KEY_BYTES, "a page key seals");
 
 bool sealed_token_has_format(const char *token)
 {

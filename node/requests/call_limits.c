@@ -29,8 +29,8 @@
 /* The cost of one call in tokens. The token bucket was designed to count bytes, and its minimum
  * rate is 1,024 tokens per second. With this cost, that minimum is one call per second. */
 #define TOKENS_PER_CALL 1024u
-_Static_assert((uint64_t)LIMIT_CALL_RATE *TOKENS_PER_CALL <= 1u << 30,
-               "a bucket holds the largest burst");
+static_assert((uint64_t)LIMIT_CALL_RATE * TOKENS_PER_CALL <= 1u << 30,
+              "a bucket holds the largest burst");
 
 #define ALL_METHODS SIZE_MAX
 

@@ -4,7 +4,6 @@
  */
 #include "decode_arena.h"
 
-#include <stdalign.h>
 #include <stdlib.h>
 
 #include "base/bytes.h"

@@ -80,8 +80,8 @@ static void send_response(const struct verify *verify)
     char stored[DIGEST_TEXT_BYTES];
     char recomputed[DIGEST_TEXT_BYTES];
     char *violations[MAX_VIOLATIONS];
-    _Static_assert(sizeof result->violations / sizeof result->violations[0] >= MAX_VIOLATIONS,
-                   "the audit must keep as many texts as are returned");
+    static_assert(sizeof result->violations / sizeof result->violations[0] >= MAX_VIOLATIONS,
+                  "the audit must keep as many texts as are returned");
     size_t count = 0;
     for (; count < verify->damage_text_count; count++) {
         violations[count] = verify->damage_texts[count];

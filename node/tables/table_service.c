@@ -22,7 +22,7 @@
 #define UPLOAD_BYTES   (((size_t)FILE_MIB << 20) + OPTIONS_BYTES)
 #define UPLOAD_SECONDS 120
 
-_Static_assert(((size_t)READER_OUTPUT_MIB << 20) < LIMIT_REPLY_BYTES, "the rows must fit a reply");
+static_assert(((size_t)READER_OUTPUT_MIB << 20) < LIMIT_REPLY_BYTES, "the rows must fit a reply");
 
 struct upload {
     struct table_service *service;

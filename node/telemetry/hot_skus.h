@@ -15,7 +15,6 @@
 #ifndef NODE_HOT_SKUS_H
 #define NODE_HOT_SKUS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -43,7 +43,7 @@ bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes, 
                          LIMIT_PEER_HEADER_BYTES);
     }
     /* The sum of two 32-bit lengths and the prefix cannot overflow a 64-bit size_t. */
-    _Static_assert(sizeof(size_t) >= 8, "sizes have 64 bits");
+    static_assert(sizeof(size_t) >= 8, "sizes have 64 bits");
     size_t total = FRAME_PREFIX_BYTES + header_bytes + body_bytes;
     if (total > limit_bytes) {
         return error_set(error, "frame too large: %zu bytes (maximum: %zu)", total, limit_bytes);

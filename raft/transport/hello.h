@@ -5,7 +5,6 @@
 #ifndef RAFT_TRANSPORT_HELLO_H
 #define RAFT_TRANSPORT_HELLO_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #ifndef RPC_CLIENT_CONNECTION_H
 #define RPC_CLIENT_CONNECTION_H
 
-#include <stdbool.h>
 #include <uv.h>
 
 #include "base/address.h"

@@ -6,8 +6,6 @@
 #ifndef RPC_HEADER_LIST_H
 #define RPC_HEADER_LIST_H
 
-#include <stdbool.h>
-
 #include "base/bytes.h"
 
 struct header_list {

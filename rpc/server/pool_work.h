@@ -10,7 +10,6 @@
 #ifndef RPC_POOL_WORK_H
 #define RPC_POOL_WORK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <uv.h>
 

@@ -13,7 +13,6 @@
 #ifndef RPC_READ_BUDGET_H
 #define RPC_READ_BUDGET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/queue.h>
 

@@ -2,7 +2,6 @@
 #ifndef RPC_SERVER_CONNECTION_H
 #define RPC_SERVER_CONNECTION_H
 
-#include <stdbool.h>
 #include <uv.h>
 
 #include "call.h"

@@ -12,7 +12,6 @@
 #define RPC_SERVER_SESSION_H
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -23,8 +23,8 @@
 #include "call_ending.h"
 #include "call_intake.h"
 
-_Static_assert(LIMIT_STREAM_MESSAGE_BYTES + GRPC_PREFIX_BYTES == LIMIT_STREAM_BYTES,
-               "the largest message must fit the stream buffer");
+static_assert(LIMIT_STREAM_MESSAGE_BYTES + GRPC_PREFIX_BYTES == LIMIT_STREAM_BYTES,
+              "the largest message must fit the stream buffer");
 
 static bool client_is_connected(const struct rpc_call *call)
 {

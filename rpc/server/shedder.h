@@ -28,7 +28,6 @@
 #ifndef RPC_SHEDDER_H
 #define RPC_SHEDDER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SHEDDERS            1024 /* the size of a server's table */

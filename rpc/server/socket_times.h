@@ -2,7 +2,6 @@
 #ifndef RPC_SOCKET_TIMES_H
 #define RPC_SOCKET_TIMES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The times are exact to a kernel tick, which is at most 10 ms. */

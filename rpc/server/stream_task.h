@@ -6,8 +6,6 @@
 #ifndef RPC_STREAM_TASK_H
 #define RPC_STREAM_TASK_H
 
-#include <stdbool.h>
-
 struct call_registry;
 
 /* A queue entry. It is embedded in its stream, which must remove it from the queue before being

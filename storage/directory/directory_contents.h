@@ -8,7 +8,6 @@
 #ifndef STORAGE_DIRECTORY_CONTENTS_H
 #define STORAGE_DIRECTORY_CONTENTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -20,9 +20,9 @@
 /* The id of the predecessor cluster is the last u64 of a slot. */
 #define PREDECESSOR_OFFSET (MANIFEST_SLOT_BYTES - 8)
 
-_Static_assert(LIMIT_CONFIGURATION_BYTES + FIXED_FIELDS_BYTES + sizeof(uint64_t) * LIMIT_LINEAGE <=
-                   PREDECESSOR_OFFSET,
-               "the configuration and the lineage must fit a manifest slot");
+static_assert(LIMIT_CONFIGURATION_BYTES + FIXED_FIELDS_BYTES + sizeof(uint64_t) * LIMIT_LINEAGE <=
+                  PREDECESSOR_OFFSET,
+              "the configuration and the lineage must fit a manifest slot");
 
 static uint32_t slot_crc(const uint8_t *slot)
 {

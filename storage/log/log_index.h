@@ -14,7 +14,6 @@
 #ifndef STORAGE_LOG_INDEX_H
 #define STORAGE_LOG_INDEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef STORAGE_CHUNKS_H
 #define STORAGE_CHUNKS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct chunk;

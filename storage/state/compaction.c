@@ -103,7 +103,7 @@ static unsigned char keep_record(void *context, int level, const char *key, size
                                  size_t *new_len, unsigned char *is_changed)
 /* NOLINTEND(readability-non-const-parameter) */
 {
-    static _Thread_local unsigned records; /* records since the last pause */
+    static thread_local unsigned records; /* records since the last pause */
     struct compaction *compaction = context;
     (void)level, (void)key, (void)key_len, (void)value, (void)value_len;
     (void)new_value, (void)new_len, (void)is_changed;

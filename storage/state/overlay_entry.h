@@ -8,8 +8,6 @@
 #ifndef STORAGE_OVERLAY_ENTRY_H
 #define STORAGE_OVERLAY_ENTRY_H
 
-#include <stdbool.h>
-
 #include "base/bytes.h"
 
 /* A record's value in one epoch, linked to its earlier versions. */

@@ -15,8 +15,6 @@
 #ifndef STORAGE_OVERLAY_ORDER_H
 #define STORAGE_OVERLAY_ORDER_H
 
-#include <stdbool.h>
-
 #include "base/bytes.h"
 
 struct overlay_entry;

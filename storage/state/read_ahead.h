@@ -17,7 +17,6 @@
 #define STORAGE_READ_AHEAD_H
 
 #include <rocksdb/c.h>
-#include <stdbool.h>
 
 #include "base/bytes.h"
 

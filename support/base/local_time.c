@@ -70,7 +70,7 @@ bool local_time_is_zone(const char *name)
 bool local_time_check_zone(struct error *error)
 {
     /* An import checks the zone for every row, so remember the last valid one. */
-    static _Thread_local char valid[128];
+    static thread_local char valid[128];
     const char *value = getenv("TZ");
     if (value == NULL || strcmp(value, valid) == 0) {
         return true;

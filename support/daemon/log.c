@@ -22,7 +22,7 @@
 
 static _Atomic enum log_level configured_level = LOG_INFO;
 static uint64_t configured_node;
-static _Thread_local const char *current_trace; /* NULL if none */
+static thread_local const char *current_trace; /* NULL if none */
 
 static const char *const level_names[] = {"debug", "info", "warning", "error"};
 
@@ -150,7 +150,7 @@ void log_write_always(const char *event, const struct log_field *fields, int cou
     write_line(LOG_INFO, event, fields, count);
 }
 
-_Noreturn void log_fatal(const char *event, const char *message)
+[[noreturn]] void log_fatal(const char *event, const char *message)
 {
     struct line line;
     make_line(&line, LOG_ERROR, event, (const struct log_field[]){LOG_TEXT("message", message)}, 1);

@@ -3,7 +3,6 @@
 #define TLS_AUTHORITIES_H
 
 #include <openssl/ssl.h>
-#include <stdbool.h>
 
 #include "base/error.h"
 

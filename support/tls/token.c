@@ -16,8 +16,8 @@
 #define PREFIX        "hf_"
 #define RANDOM_BYTES  32
 #define ENCODED_CHARS 43 /* base64 length of 32 bytes, without the padding '=' */
-_Static_assert(TOKEN_TEXT_BYTES == sizeof PREFIX + ENCODED_CHARS,
-               "the prefix, the letters and a NUL");
+static_assert(TOKEN_TEXT_BYTES == sizeof PREFIX + ENCODED_CHARS,
+              "the prefix, the letters and a NUL");
 
 void token_make(char token[TOKEN_TEXT_BYTES])
 {

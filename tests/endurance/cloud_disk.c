@@ -12,7 +12,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,7 +45,7 @@ struct disk {
 };
 
 static struct disk *disk;
-static _Thread_local bool is_loop;
+static thread_local bool is_loop;
 static int64_t turn_reads;
 static _Atomic int64_t idle_at_ns;
 static int (*next_clock_gettime)(clockid_t, struct timespec *);

@@ -24,7 +24,7 @@ struct probe {
     _Atomic int64_t is_waiting;
 };
 
-static _Thread_local struct probe *probe; /* NULL except on the main thread */
+static thread_local struct probe *probe; /* NULL except on the main thread */
 static int64_t first_offset_s;
 static int64_t turn_began_ns;
 

@@ -7,7 +7,6 @@
 #ifndef ENDURANCE_NUMBERED_ORDERS_H
 #define ENDURANCE_NUMBERED_ORDERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cli/cli.h"

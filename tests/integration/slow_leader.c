@@ -20,13 +20,13 @@
 #define ENTRY_US    25000
 #define MIN_WAIT_US 2000
 
-__typeof__(proposer_new) __real_proposer_new, __wrap_proposer_new;
-__typeof__(proposer_add) __real_proposer_add, __wrap_proposer_add;
-__typeof__(proposer_flush) __real_proposer_flush, __wrap_proposer_flush;
-__typeof__(proposer_applied) __real_proposer_applied, __wrap_proposer_applied;
-__typeof__(proposer_abandon) __real_proposer_abandon, __wrap_proposer_abandon;
-__typeof__(read_budget_allows) __real_read_budget_allows, __wrap_read_budget_allows;
-__typeof__(read_budget_next) __real_read_budget_next, __wrap_read_budget_next;
+typeof(proposer_new) __real_proposer_new, __wrap_proposer_new;
+typeof(proposer_add) __real_proposer_add, __wrap_proposer_add;
+typeof(proposer_flush) __real_proposer_flush, __wrap_proposer_flush;
+typeof(proposer_applied) __real_proposer_applied, __wrap_proposer_applied;
+typeof(proposer_abandon) __real_proposer_abandon, __wrap_proposer_abandon;
+typeof(read_budget_allows) __real_read_budget_allows, __wrap_read_budget_allows;
+typeof(read_budget_next) __real_read_budget_next, __wrap_read_budget_next;
 
 static const struct core *own_core;
 static long line_us;

@@ -33,7 +33,7 @@ struct record {
     atomic_uint restarts; /* of streams */
     char failure[256];    /* "": none */
 };
-_Static_assert(sizeof(struct record) <= RECORD_BYTES, "records have a size that the test knows");
+static_assert(sizeof(struct record) <= RECORD_BYTES, "records have a size that the test knows");
 
 struct consumer {
     struct record *record;

@@ -32,7 +32,7 @@ static void on_end(uv_signal_t *handle, int number)
     rpc_server_close(interop->server, NULL, NULL);
 }
 
-static _Noreturn void die(const char *what)
+[[noreturn]] static void die(const char *what)
 {
     fprintf(stderr, "interop_server: %s\n", what);
     exit(1);

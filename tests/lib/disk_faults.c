@@ -33,7 +33,6 @@
 #include <limits.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -90,7 +89,7 @@ static struct {
     struct timespec changed;
 } faults = {.mutex = PTHREAD_MUTEX_INITIALIZER};
 
-static _Noreturn void give_up(const char *what)
+[[noreturn]] static void give_up(const char *what)
 {
     char line[256];
     int len = snprintf(line, sizeof line, "disk_faults: %s\n", what);

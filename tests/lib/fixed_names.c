@@ -17,7 +17,7 @@ __attribute__((visibility("default"))) int getaddrinfo(const char *name, const c
                    {"ipv6.test", "::1"},
                    {"both.test", "::1"},
                    {"both.test", "127.0.0.1"}};
-    __typeof__(getaddrinfo) *real;
+    typeof(getaddrinfo) *real;
     *(void **)&real = dlsym(RTLD_NEXT, "getaddrinfo");
     struct addrinfo **end = found;
     for (size_t i = 0; i < sizeof records / sizeof *records; i++) {

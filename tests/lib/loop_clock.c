@@ -28,8 +28,8 @@
 
 static bool is_simulated;
 static _Atomic int64_t now_ns = 1000 * NS_PER_SECOND;
-static __typeof__(epoll_pwait) *real_epoll_pwait;
-static __typeof__(uv_getaddrinfo) *real_uv_getaddrinfo;
+static typeof(epoll_pwait) *real_epoll_pwait;
+static typeof(uv_getaddrinfo) *real_uv_getaddrinfo;
 
 /* The lookups in flight. Only the loop's thread uses them. */
 static struct {

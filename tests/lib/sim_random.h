@@ -4,8 +4,6 @@
 #ifndef TESTS_SIM_RANDOM_H
 #define TESTS_SIM_RANDOM_H
 
-#include <stdbool.h>
-
 #include "base/random.h"
 
 /* 0 to bound - 1; the bias is far below what a test could see. */

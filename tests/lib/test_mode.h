@@ -7,7 +7,6 @@
 
 #include "cmocka_test.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

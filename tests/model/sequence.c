@@ -14,7 +14,7 @@ struct chunk {
     struct chunk *next;
     size_t used;
     size_t size;
-    _Alignas(16) uint8_t room[];
+    alignas(16) uint8_t room[];
 };
 
 struct command_pool {

@@ -211,7 +211,7 @@ static void every_invariant_is_checked(void **state)
 #define DIFFERS(equal, base, field, value, words)                                                  \
     do {                                                                                           \
         struct error difference_ = {0};                                                            \
-        __typeof__(base) changed_ = base;                                                          \
+        typeof(base) changed_ = base;                                                              \
         assert_true(equal(&(base), &changed_, &difference_));                                      \
         changed_.field = value;                                                                    \
         assert_false(equal(&(base), &changed_, &difference_));                                     \

@@ -8,7 +8,6 @@
 #ifndef TESTS_SHELF_STORY_H
 #define TESTS_SHELF_STORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/bytes.h"

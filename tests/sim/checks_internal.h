@@ -23,7 +23,7 @@
 
 /* A bit for each node. */
 typedef uint32_t node_set;
-_Static_assert(LIMIT_NODES <= 32, "node_set has a bit for each");
+static_assert(LIMIT_NODES <= 32, "node_set has a bit for each");
 
 /* Elections of one run, at the most: a term beyond it is a number out of nowhere. */
 #define CHECKS_TERMS 1000000

@@ -21,7 +21,7 @@
 #define TIDY_SLICE_US 50000
 /* Notes of a failed run, of all nodes in the order of time. */
 #define NOTES_SHOWN 120
-_Static_assert(NOTES_SHOWN <= TRACE_KEPT, "or some of them are gone");
+static_assert(NOTES_SHOWN <= TRACE_KEPT, "or some of them are gone");
 
 /* ---- the network's events ---- */
 

@@ -5,7 +5,6 @@
 #ifndef TESTS_SIM_LAST_WORDS_H
 #define TESTS_SIM_LAST_WORDS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* From now on signals are answered. */

@@ -5,7 +5,6 @@
 #ifndef TESTS_SIM_STATS_H
 #define TESTS_SIM_STATS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* X(name, words, must): `must` be above 0 over any longer list of seeds as they come. */

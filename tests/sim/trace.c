@@ -100,12 +100,12 @@ void trace_note_numbers(struct trace *trace, size_t node, enum trace_event event
 
 /* The events of messages sent come in the order of those received. */
 #define RECEIVED_BEHIND_SENT (TRACE_RECEIVED_REQUEST_VOTE - TRACE_SENT_REQUEST_VOTE)
-_Static_assert(TRACE_RECEIVED_READ_ANSWER - TRACE_SENT_READ_ANSWER == RECEIVED_BEHIND_SENT &&
-                   TRACE_RECEIVED_TIMEOUT_NOW - TRACE_SENT_TIMEOUT_NOW == RECEIVED_BEHIND_SENT &&
-                   TRACE_RECEIVED_APPEND - TRACE_SENT_APPEND == RECEIVED_BEHIND_SENT &&
-                   TRACE_RECEIVED_CHECKPOINT_PART - TRACE_SENT_CHECKPOINT_PART ==
-                       RECEIVED_BEHIND_SENT,
-               "one list of messages, told from both ends");
+static_assert(TRACE_RECEIVED_READ_ANSWER - TRACE_SENT_READ_ANSWER == RECEIVED_BEHIND_SENT &&
+                  TRACE_RECEIVED_TIMEOUT_NOW - TRACE_SENT_TIMEOUT_NOW == RECEIVED_BEHIND_SENT &&
+                  TRACE_RECEIVED_APPEND - TRACE_SENT_APPEND == RECEIVED_BEHIND_SENT &&
+                  TRACE_RECEIVED_CHECKPOINT_PART - TRACE_SENT_CHECKPOINT_PART ==
+                      RECEIVED_BEHIND_SENT,
+              "one list of messages, told from both ends");
 
 /* What a note has no room for counts all the same. */
 static void mix_in(struct trace *trace, uint64_t word)

@@ -16,7 +16,6 @@
 #define TESTS_SIM_TRACE_H
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -14,7 +14,6 @@
 #include <limits.h>
 #include <stdarg.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -147,7 +146,7 @@ static void flip_bit(uint8_t *data, size_t len)
 }
 
 /* After a false end of file that follows some bytes, the thread's next read returns nothing. */
-static _Thread_local bool is_at_false_end;
+static thread_local bool is_at_false_end;
 
 static ssize_t read_with_fault(int fd, void *data, size_t len, off_t offset)
 {
@@ -309,9 +308,9 @@ int mkdir(const char *path, mode_t mode)
 
 /* NOLINTEND(readability-inconsistent-declaration-parameter-name) */
 
-__typeof__(pread) pread64 __attribute__((alias("pread")));
-__typeof__(pwrite) pwrite64 __attribute__((alias("pwrite")));
-__typeof__(fallocate) fallocate64 __attribute__((alias("fallocate")));
-__typeof__(ftruncate) ftruncate64 __attribute__((alias("ftruncate")));
-__typeof__(open) open64 __attribute__((alias("open")));
-__typeof__(openat) openat64 __attribute__((alias("openat")));
+typeof(pread) pread64 __attribute__((alias("pread")));
+typeof(pwrite) pwrite64 __attribute__((alias("pwrite")));
+typeof(fallocate) fallocate64 __attribute__((alias("fallocate")));
+typeof(ftruncate) ftruncate64 __attribute__((alias("ftruncate")));
+typeof(open) open64 __attribute__((alias("open")));
+typeof(openat) openat64 __attribute__((alias("openat")));

@@ -22,13 +22,12 @@
 enum { TABLE_BYTES = 5 << 10, BASE_LEVEL_BYTES = 36 << 10, LEVEL_MULTIPLIER = 2 };
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
-__typeof__(rocksdb_open) __real_rocksdb_open, __wrap_rocksdb_open;
-__typeof__(rocksdb_release_snapshot) __real_rocksdb_release_snapshot,
-    __wrap_rocksdb_release_snapshot;
-__typeof__(id_filter_start) __real_id_filter_start, __wrap_id_filter_start;
-__typeof__(build_wall_ms) __real_build_wall_ms, __wrap_build_wall_ms;
-__typeof__(ledger_clock_begin_term) __real_ledger_clock_begin_term, __wrap_ledger_clock_begin_term;
-__typeof__(scrubber_upkeep) __wrap_scrubber_upkeep;
+typeof(rocksdb_open) __real_rocksdb_open, __wrap_rocksdb_open;
+typeof(rocksdb_release_snapshot) __real_rocksdb_release_snapshot, __wrap_rocksdb_release_snapshot;
+typeof(id_filter_start) __real_id_filter_start, __wrap_id_filter_start;
+typeof(build_wall_ms) __real_build_wall_ms, __wrap_build_wall_ms;
+typeof(ledger_clock_begin_term) __real_ledger_clock_begin_term, __wrap_ledger_clock_begin_term;
+typeof(scrubber_upkeep) __wrap_scrubber_upkeep;
 
 static atomic_uint released_snapshots;
 

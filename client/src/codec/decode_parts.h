@@ -5,8 +5,6 @@
 #ifndef CLIENT_DECODE_PARTS_H
 #define CLIENT_DECODE_PARTS_H
 
-#include <stdalign.h>
-
 #include "base/error.h"
 #include "decode.h"
 #include "google/protobuf/duration.pb-c.h"

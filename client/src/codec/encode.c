@@ -7,8 +7,8 @@
 #include "holdfast/v1/cluster.pb-c.h"
 #include "holdfast/v1/ledger.pb-c.h"
 
-_Static_assert((int)HF_LINEARIZABLE == HOLDFAST__V1__CONSISTENCY__LINEARIZABLE, "ledger.proto");
-_Static_assert((int)HF_STALE == HOLDFAST__V1__CONSISTENCY__STALE, "");
+static_assert((int)HF_LINEARIZABLE == HOLDFAST__V1__CONSISTENCY__LINEARIZABLE, "ledger.proto");
+static_assert((int)HF_STALE == HOLDFAST__V1__CONSISTENCY__STALE, "");
 
 bool encode_copy_sized(void *copy, size_t size, const void *given, size_t given_size,
                        struct error *error)

@@ -110,7 +110,7 @@ enum field {
 
 /* A set of fields, with one bit for each. */
 __extension__ typedef unsigned __int128 field_set;
-_Static_assert(FIELD_COUNT <= 128, "a field set must have a bit for every field");
+static_assert(FIELD_COUNT <= 128, "a field set must have a bit for every field");
 
 /* Returns the lowest field in `set`, which must not be empty. */
 static size_t first_field(field_set set)

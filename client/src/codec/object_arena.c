@@ -5,7 +5,6 @@
 #include "object_arena.h"
 
 #include <assert.h>
-#include <stdalign.h>
 #include <stdlib.h>
 
 #include "holdfast/holdfast.h"

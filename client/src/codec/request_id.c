@@ -12,7 +12,6 @@
 
 #include <assert.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/random.h>
 
@@ -26,7 +25,7 @@ struct id_cache {
     int64_t at_ms;
 };
 
-static _Thread_local struct id_cache id_cache;
+static thread_local struct id_cache id_cache;
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static bool has_fork_handler;
 

@@ -38,7 +38,7 @@
 /* The longest timeout of a read. A full reply then needs about 0.3 Mbit/s. */
 #define MAX_READ_TIMEOUT_MS 60000
 
-_Static_assert(FULL_BATCH_BYTES + LIMIT_REPLY_BYTES < ARCHIVE_SEGMENT_BYTES, "a batch must fit");
+static_assert(FULL_BATCH_BYTES + LIMIT_REPLY_BYTES < ARCHIVE_SEGMENT_BYTES, "a batch must fit");
 
 struct stream {
     struct archiver *archiver;

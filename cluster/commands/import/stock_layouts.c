@@ -366,7 +366,7 @@ const struct table_layout *const stock_layouts[] = {
     &ebay_listings.table,     NULL,
 };
 
-_Static_assert(FILE_STOCK == 0, "the layouts above leave their kind at 0");
+static_assert(FILE_STOCK == 0, "the layouts above leave their kind at 0");
 
 const struct stock_layout *stock_layout_of(const struct table_file *file)
 {

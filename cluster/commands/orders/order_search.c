@@ -10,7 +10,7 @@
 #include "output/readable.h"
 
 #define THREAD_COUNT 16
-_Static_assert(THREAD_COUNT <= NODES_MAX, "all threads must be able to run at once");
+static_assert(THREAD_COUNT <= NODES_MAX, "all threads must be able to run at once");
 
 struct range {
     const struct order_search *search;

@@ -9,7 +9,6 @@
 #define GATEWAY_QUEUE_KAFKA_LOSSES_H
 
 #include <librdkafka/rdkafka.h>
-#include <stdbool.h>
 
 struct kafka_gap {
     int64_t offsets; /* that were skipped; negative if the consumer has moved back */

@@ -21,8 +21,8 @@ time_t rocketmq_now_s(void)
 
 char *rocketmq_format_number(int64_t number)
 {
-    static _Thread_local char texts[4][24];
-    static _Thread_local unsigned next_slot;
+    static thread_local char texts[4][24];
+    static thread_local unsigned next_slot;
     char *text = texts[next_slot++ % 4];
     snprintf(text, sizeof texts[0], "%lld", (long long)number);
     return text;

@@ -180,14 +180,14 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
     ledger->first_expiry_hold_ms = first_expiry(&scan);
 }
 
-_Static_assert(LIMIT_LINES <= LIMIT_EXPIRED_LINES_PER_ENTRY, "each entry can expire any order");
-_Static_assert((1 + LIMIT_TRIMMED_COUNT_LINES) * COUNT_LINE_BYTES < LIMIT_TRIMMED_BYTES_PER_ENTRY,
-               "each entry can trim a part of any count");
+static_assert(LIMIT_LINES <= LIMIT_EXPIRED_LINES_PER_ENTRY, "each entry can expire any order");
+static_assert((1 + LIMIT_TRIMMED_COUNT_LINES) * COUNT_LINE_BYTES < LIMIT_TRIMMED_BYTES_PER_ENTRY,
+              "each entry can trim a part of any count");
 /* The left side bounds the size of an order record: a SKU and 112 bytes for each line, plus
  * its lots, and UINT16_MAX bytes for the rest. */
-_Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 112) + LIMIT_DOCUMENT_LOT_BYTES + UINT16_MAX <
-                   LIMIT_TRIMMED_BYTES_PER_ENTRY,
-               "each entry can trim any order");
+static_assert(LIMIT_LINES * (LIMIT_ID_BYTES + 112) + LIMIT_DOCUMENT_LOT_BYTES + UINT16_MAX <
+                  LIMIT_TRIMMED_BYTES_PER_ENTRY,
+              "each entry can trim any order");
 
 /* ---- purging ---- */
 

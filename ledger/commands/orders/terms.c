@@ -79,7 +79,7 @@ static enum ledger_verdict check_limit_ends(const struct order_context *context)
     return LEDGER_OK;
 }
 
-_Static_assert(LIMIT_PURCHASE_LIMIT_YEARS == 10, "the message above names this limit");
+static_assert(LIMIT_PURCHASE_LIMIT_YEARS == 10, "the message above names this limit");
 
 static enum ledger_verdict resolve_limits(struct order_context *context, struct bytes inherited)
 {

@@ -10,7 +10,6 @@
 #ifndef LEDGER_COMMAND_TABLE_H
 #define LEDGER_COMMAND_TABLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "ledger/command_list.h"

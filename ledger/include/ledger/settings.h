@@ -8,7 +8,6 @@
 #ifndef LEDGER_SETTINGS_H
 #define LEDGER_SETTINGS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"

@@ -21,7 +21,7 @@ enum {
         LEDGER_VERDICTS
 };
 #define X(name, number, http, text)                                                                \
-    _Static_assert((number) < LEDGER_VERDICTS, "the numbers of verdicts have no gaps");
+    static_assert((number) < LEDGER_VERDICTS, "the numbers of verdicts have no gaps");
 VERDICTS(X)
 #undef X
 

@@ -125,7 +125,7 @@ void core_fill_raise_version(struct proposal *proposal, unsigned version)
 #define VERSION_MASK UINT64_C(0xff)
 #define RANDOM_SHIFT 24
 
-_Static_assert(LEDGER_VERSION <= VERSION_MASK, "an incarnation has eight bits for the version");
+static_assert(LEDGER_VERSION <= VERSION_MASK, "an incarnation has eight bits for the version");
 
 uint64_t core_new_incarnation(uint64_t random, unsigned version_known)
 {

@@ -6,7 +6,6 @@
 #ifndef NODE_CORE_DISCARDED_H
 #define NODE_CORE_DISCARDED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The event for entries that a snapshot replaces. It is no warning, because the snapshot normally

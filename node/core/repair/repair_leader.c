@@ -25,8 +25,8 @@
  * mismatch within one term. Each transfer delays commands. */
 #define MIN_TRANSFER_GAP 10
 
-_Static_assert(SNAPSHOT_REQUEST_LIFETIME > REPLICA_OFFER_ELECTION_TIMEOUTS,
-               "a snapshot request must outlast the offer interval");
+static_assert(SNAPSHOT_REQUEST_LIFETIME > REPLICA_OFFER_ELECTION_TIMEOUTS,
+              "a snapshot request must outlast the offer interval");
 
 static uint64_t election_timeouts_ms(const struct core *core, unsigned count)
 {

@@ -24,7 +24,6 @@
 #ifndef NODE_CORE_WALL_CLOCKS_H
 #define NODE_CORE_WALL_CLOCKS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

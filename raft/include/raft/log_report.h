@@ -5,7 +5,6 @@
 #ifndef RAFT_LOG_REPORT_H
 #define RAFT_LOG_REPORT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/limits.h"

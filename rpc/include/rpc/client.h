@@ -25,7 +25,6 @@
 #ifndef RPC_CLIENT_H
 #define RPC_CLIENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <uv.h>

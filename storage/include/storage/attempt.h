@@ -12,7 +12,6 @@
 #define STORAGE_ATTEMPT_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Zero-initialize. Several pieces of work can share one allowance, if the caller clears only

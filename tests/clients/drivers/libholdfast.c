@@ -38,7 +38,7 @@ static hf_client *client;
 static struct watch watches[MOST_WATCHES];
 static size_t watch_count;
 
-static _Noreturn void give_up(const char *what, const char *name)
+[[noreturn]] static void give_up(const char *what, const char *name)
 {
     fprintf(stderr, "libholdfast's driver: %s \"%s\"\n", what, name);
     exit(1);

@@ -400,7 +400,7 @@ struct ledger_sources book_sources(const struct book *book, const struct ledger_
             sources.warehouses[sources.count++] = listed.warehouses[i];
         }
     }
-    _Static_assert(WAREHOUSES == 2, "one comparison sorts the sources");
+    static_assert(WAREHOUSES == 2, "one comparison sorts the sources");
     uint32_t first = sources.warehouses[0];
     uint32_t second = sources.warehouses[1];
     if (command->near.len != 0 && sources.count == WAREHOUSES &&

@@ -9,7 +9,6 @@
 
 #include <cmocka.h>
 
-#include <stdalign.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -21,7 +21,7 @@
 #include "base/bytes.h"
 
 /* NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap chooses these names */
-#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
+#define WRAP(name) typeof(name) __real_##name, __wrap_##name
 WRAP(hf_call_request);
 WRAP(hf_client_close);
 WRAP(hf_execute);

@@ -15,14 +15,14 @@
 #include "base/limits.h"
 
 /* NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap chooses these names */
-#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
+#define WRAP(name) typeof(name) __real_##name, __wrap_##name
 WRAP(clock_gettime);
 WRAP(hf_get_status);
 WRAP(hf_verify_at);
 
 /* Each node is asked by a thread of its own. */
-static _Thread_local long timeouts;
-static _Thread_local bool was_reset;
+static thread_local long timeouts;
+static thread_local bool was_reset;
 
 int __wrap_clock_gettime(clockid_t clock, struct timespec *time)
 {

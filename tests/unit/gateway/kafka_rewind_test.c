@@ -40,8 +40,8 @@ static struct fixture {
 } fixture;
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's name */
-__typeof__(rd_kafka_offsets_for_times) __wrap_rd_kafka_offsets_for_times;
-__typeof__(rd_kafka_subscribe) __wrap_rd_kafka_subscribe, __real_rd_kafka_subscribe;
+typeof(rd_kafka_offsets_for_times) __wrap_rd_kafka_offsets_for_times;
+typeof(rd_kafka_subscribe) __wrap_rd_kafka_subscribe, __real_rd_kafka_subscribe;
 
 rd_kafka_resp_err_t __wrap_rd_kafka_subscribe(rd_kafka_t *consumer,
                                               const rd_kafka_topic_partition_list_t *topics)

@@ -170,7 +170,7 @@ static void versions_are_pinned(void **state)
     };
     (void)state;
     enum { PINNED = (sizeof digests / sizeof *digests) - 1 };
-    _Static_assert(PINNED >= LEDGER_VERSION - 1, "only the unreleased version may lack a digest");
+    static_assert(PINNED >= LEDGER_VERSION - 1, "only the unreleased version may lack a digest");
     for (uint16_t version = 1; version <= PINNED; version++) {
         struct random_commands random;
         struct buffer entry = {0};

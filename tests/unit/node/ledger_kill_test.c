@@ -91,13 +91,13 @@ static void make_entry(uint64_t index, struct buffer *out)
 
 /* ---- the child ---- */
 
-static _Noreturn void die(const char *what, const char *why)
+[[noreturn]] static void die(const char *what, const char *why)
 {
     fprintf(stderr, "child: %s: %s\n", what, why);
     _exit(1);
 }
 
-static _Noreturn void run_child(const char *path, int out, bool audited, _Atomic uint64_t *work)
+[[noreturn]] static void run_child(const char *path, int out, bool audited, _Atomic uint64_t *work)
 {
     struct error error;
     struct state_db_options options = {.path = path, .write_buffer_bytes = 64 << 10};

@@ -8,7 +8,7 @@ static bool is_stalled;
 
 /* Stand-ins, linked with --wrap. Only node 2 is reachable. */
 /* NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap chooses these names */
-#define WRAP(name) __typeof__(name) __wrap_##name
+#define WRAP(name) typeof(name) __wrap_##name
 WRAP(replica_stalled_ms);
 WRAP(transport_is_connected);
 WRAP(transport_has_incoming);

@@ -23,7 +23,7 @@ static struct scripted_call {
 } latest;
 
 /* NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap chooses these names */
-#define WRAP(name) __typeof__(name) __wrap_##name
+#define WRAP(name) typeof(name) __wrap_##name
 WRAP(disk_scan_begin);
 WRAP(disk_scan_step);
 WRAP(requests_decode);

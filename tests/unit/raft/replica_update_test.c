@@ -9,7 +9,7 @@
 #define MAX_ENTRIES 8
 
 /* NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap chooses these names */
-__typeof__(raft_step) __real_raft_step, __wrap_raft_step;
+typeof(raft_step) __real_raft_step, __wrap_raft_step;
 
 int __wrap_raft_step(struct raft *raft, struct raft_event *event, struct raft_update *update)
 {

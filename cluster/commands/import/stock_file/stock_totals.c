@@ -166,7 +166,7 @@ static void clamp_total(const struct import *import, struct stock_row *sum)
     if (import->net.confirmed || import->net.unsellable) {
         return; /* a net quantity need not cover its marks */
     }
-    _Static_assert(MARK_NOT_STATED < 0, "capping must not state a mark");
+    static_assert(MARK_NOT_STATED < 0, "capping must not state a mark");
     sum->damaged = smaller(sum->damaged, sum->on_hand);
     sum->inspection = smaller(sum->inspection + sum->capped_inspection,
                               sum->on_hand - (sum->damaged > 0 ? sum->damaged : 0));

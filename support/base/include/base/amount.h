@@ -2,7 +2,6 @@
 #ifndef BASE_AMOUNT_H
 #define BASE_AMOUNT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

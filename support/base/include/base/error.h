@@ -9,8 +9,6 @@
 #ifndef BASE_ERROR_H
 #define BASE_ERROR_H
 
-#include <stdbool.h>
-
 enum error_kind {
     ERROR_OTHER = 0,    /* unclassified; see the failed function's description */
     ERROR_ARGUMENT,     /* the request is invalid, and a retry would fail too */

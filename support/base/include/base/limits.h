@@ -608,8 +608,8 @@
 /* The highest index above which a recovery may start its log. It leaves room for RESTORED_LOG_GAP,
  * and for as many entries again, before those ids overflow. */
 #define LIMIT_ABOVE_INDEX UINT64_C(90000000000000)
-_Static_assert(LIMIT_ABOVE_INDEX + 2 * RESTORED_LOG_GAP < INT64_MAX / HISTORY_IDS_PER_LOG_ENTRY,
-               "history ids fit in an int64");
+static_assert(LIMIT_ABOVE_INDEX + 2 * RESTORED_LOG_GAP < INT64_MAX / HISTORY_IDS_PER_LOG_ENTRY,
+              "history ids fit in an int64");
 /* A checkpoint is removed if it has not been requested for this long. */
 #define CHECKPOINT_KEPT_MS 60000
 /* A snapshot is taken when the log has grown by either amount since the last snapshot. The byte
@@ -711,70 +711,70 @@ _Static_assert(LIMIT_ABOVE_INDEX + 2 * RESTORED_LOG_GAP < INT64_MAX / HISTORY_ID
 #define CLIENT_SUSPECT_MIN_MS 100
 #define CLIENT_SUSPECT_MAX_MS 10000
 
-_Static_assert(LIMIT_NODES < LIMIT_PEERS_KNOWN, "the peer table must hold every member");
-_Static_assert(LIMIT_CLIENT_GIVEN_ENDPOINTS < LIMIT_CLIENT_ENDPOINTS,
-               "the endpoint table must have spare slots for leader hints");
-_Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_ENTRY_BYTES, "an Execute must fit an entry");
-_Static_assert(TARGET_ENTRY_BYTES < LIMIT_ENTRY_BYTES, "the target lies below the limit");
-_Static_assert(LIMIT_PEER_FRAME_BYTES < LIMIT_PEER_SEND_BYTES, "a frame must fit the queue");
-_Static_assert(LIMIT_APPEND_ENTRIES * 32u < LIMIT_PEER_HEADER_BYTES, "entries must fit a header");
-_Static_assert(LIMIT_APPEND_BYTES + LIMIT_ENTRY_BYTES + LIMIT_PEER_HEADER_BYTES <
-                   LIMIT_PEER_FRAME_BYTES,
-               "entries and their header must fit a frame");
-_Static_assert(LIMIT_ADDRESS_BYTES + LIMIT_PEER_REASON_BYTES + 256u < LIMIT_PEER_HELLO_BYTES,
-               "a hello and a refusal must fit a handshake frame");
-_Static_assert(PEER_BACKOFF_LAST_MS <= PEER_STABLE_MS,
-               "a connection must outlast the longest backoff to count as stable");
-_Static_assert(LIMIT_NODES *(LIMIT_ADDRESS_BYTES + 16) + 32 <= LIMIT_CONFIGURATION_BYTES,
-               "a full configuration must fit");
-_Static_assert(LIMIT_CHECKPOINT_FILES *(LIMIT_CHECKPOINT_NAME_BYTES + 32u) < LIMIT_PEER_FRAME_BYTES,
-               "a checkpoint's list must fit a frame");
-_Static_assert(LIMIT_CHECKPOINT_PART_BYTES + LIMIT_PEER_HEADER_BYTES < LIMIT_PEER_FRAME_BYTES,
-               "a part of a checkpoint must fit a frame");
-_Static_assert(UINT64_C(1000) * LIMIT_CHECKPOINT_PART_BYTES * LIMIT_CHECKPOINT_READERS <
-                   MIN_SNAPSHOT_RATE_BYTES * CHECKPOINT_ASK_MS * LIMIT_CHECKPOINT_ASKS / 2,
-               "each reader's part must be sent before its request times out");
-_Static_assert(CHECKPOINT_ASK_MS < PEER_BULK_IDLE_MS, "a fetch keeps its connection");
-_Static_assert(LIMIT_ENTRY_BYTES < LIMIT_LOG_BATCH_BYTES, "an entry must fit a batch");
-_Static_assert(LIMIT_LOG_BATCH_BYTES < LOG_SEGMENT_BYTES, "a batch must fit a segment");
-_Static_assert(LOG_SEGMENT_BYTES <= LIMIT_LOG_SEGMENT_BYTES, "our own segments must be readable");
-_Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_WAITING_BYTES, "a command must fit the queue");
-_Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_WAITING_READ_BYTES, "a read must fit the queue");
-_Static_assert(LIMIT_REPLY_BYTES < LIMIT_CALL_BYTES, "a reply must fit what is held");
-_Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_CLIENT_CALL_BYTES, "a request must fit what is held");
-_Static_assert(LIMIT_FORWARDED_CALLS <= LIMIT_CALLS / 2, "followers must not fill the leader");
-_Static_assert(LIMIT_CALLS <= LIMIT_STREAM_RESETS_BURST, "all calls may expire at once");
-_Static_assert(TARGET_INFLIGHT_ENTRIES < LIMIT_INFLIGHT_ENTRIES, "room for the barrier");
-_Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_RAFT_INFLIGHT_ENTRIES, "we stop before libraft does");
-_Static_assert(LIMIT_APPEND_BYTES <= LIMIT_APPEND_ITERATION_BYTES &&
-                   LIMIT_APPEND_ITERATION_BYTES + LIMIT_ENTRY_BYTES < LIMIT_PEER_SEND_BYTES,
-               "the frames of one event-loop iteration must fit the queue");
-_Static_assert(2 * LIMIT_RAFT_INFLIGHT_ENTRIES <= SNAPSHOT_TRAILING_ENTRIES,
-               "a follower that lags slightly must not need a snapshot (Raft rule 12)");
-_Static_assert(LIMIT_PROMOTION_LAG <= SNAPSHOT_TRAILING_ENTRIES &&
-                   LIMIT_TRANSFER_LAG <= SNAPSHOT_TRAILING_ENTRIES,
-               "a node within these lags must be able to catch up from the log");
-_Static_assert(UINT64_C(2) * LOG_SEGMENT_BYTES <= SNAPSHOT_LOG_BYTES,
-               "a snapshot must free whole segments");
-_Static_assert(SNAPSHOT_LOG_ENTRIES < LIMIT_HELD_LOG_ENTRIES && SNAPSHOT_LOG_BYTES < HELD_LOG_BYTES,
-               "a held log must be able to grow beyond the snapshot threshold");
-_Static_assert(CHECKPOINT_ASK_MS *LIMIT_CHECKPOINT_ASKS < CHECKPOINT_KEPT_MS &&
-                   CHECKPOINT_KEPT_MS < STAGING_KEPT_MS,
-               "a checkpoint must outlive the requests for it, and staged files the checkpoint");
-_Static_assert(DISK_RESERVE_BYTES >=
-                   LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * STATE_WRITE_BUFFER_BYTES,
-               "the reserve must hold a log segment and the write buffers");
-_Static_assert(CLOCK_ASK_SOON_MS < CLOCK_ASK_MS &&
-                   CLOCK_ASK_MS + LIMIT_CLOCK_ROUND_MS < LIMIT_CLOCK_AGE_MS,
-               "a clock reading must stay valid until the next one can arrive");
-_Static_assert(LIMIT_CLOCK_SKEW_MS < LIMIT_CLOCK_STEP_MS,
-               "tolerated clock skew must not count as a step");
-_Static_assert(LIMIT_UNSYNCED_BYTES + LIMIT_PEER_FRAME_BYTES <= LIMIT_LOG_TAIL_BYTES &&
-                   LIMIT_INFLIGHT_BYTES + LIMIT_ENTRY_BYTES <= LIMIT_LOG_TAIL_BYTES,
-               "unsynced entries must fit the in-memory tail, which is their only copy");
-_Static_assert(LIMIT_UNSYNCED_ENTRIES + LIMIT_APPEND_ENTRIES <= LIMIT_LOG_TAIL_ENTRIES,
-               "unsynced entries must fit the in-memory tail, which is their only copy");
-_Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes must fit the queue");
+static_assert(LIMIT_NODES < LIMIT_PEERS_KNOWN, "the peer table must hold every member");
+static_assert(LIMIT_CLIENT_GIVEN_ENDPOINTS < LIMIT_CLIENT_ENDPOINTS,
+              "the endpoint table must have spare slots for leader hints");
+static_assert(LIMIT_MESSAGE_BYTES < LIMIT_ENTRY_BYTES, "an Execute must fit an entry");
+static_assert(TARGET_ENTRY_BYTES < LIMIT_ENTRY_BYTES, "the target lies below the limit");
+static_assert(LIMIT_PEER_FRAME_BYTES < LIMIT_PEER_SEND_BYTES, "a frame must fit the queue");
+static_assert(LIMIT_APPEND_ENTRIES * 32u < LIMIT_PEER_HEADER_BYTES, "entries must fit a header");
+static_assert(LIMIT_APPEND_BYTES + LIMIT_ENTRY_BYTES + LIMIT_PEER_HEADER_BYTES <
+                  LIMIT_PEER_FRAME_BYTES,
+              "entries and their header must fit a frame");
+static_assert(LIMIT_ADDRESS_BYTES + LIMIT_PEER_REASON_BYTES + 256u < LIMIT_PEER_HELLO_BYTES,
+              "a hello and a refusal must fit a handshake frame");
+static_assert(PEER_BACKOFF_LAST_MS <= PEER_STABLE_MS,
+              "a connection must outlast the longest backoff to count as stable");
+static_assert(LIMIT_NODES * (LIMIT_ADDRESS_BYTES + 16) + 32 <= LIMIT_CONFIGURATION_BYTES,
+              "a full configuration must fit");
+static_assert(LIMIT_CHECKPOINT_FILES * (LIMIT_CHECKPOINT_NAME_BYTES + 32u) < LIMIT_PEER_FRAME_BYTES,
+              "a checkpoint's list must fit a frame");
+static_assert(LIMIT_CHECKPOINT_PART_BYTES + LIMIT_PEER_HEADER_BYTES < LIMIT_PEER_FRAME_BYTES,
+              "a part of a checkpoint must fit a frame");
+static_assert(UINT64_C(1000) * LIMIT_CHECKPOINT_PART_BYTES * LIMIT_CHECKPOINT_READERS <
+                  MIN_SNAPSHOT_RATE_BYTES * CHECKPOINT_ASK_MS * LIMIT_CHECKPOINT_ASKS / 2,
+              "each reader's part must be sent before its request times out");
+static_assert(CHECKPOINT_ASK_MS < PEER_BULK_IDLE_MS, "a fetch keeps its connection");
+static_assert(LIMIT_ENTRY_BYTES < LIMIT_LOG_BATCH_BYTES, "an entry must fit a batch");
+static_assert(LIMIT_LOG_BATCH_BYTES < LOG_SEGMENT_BYTES, "a batch must fit a segment");
+static_assert(LOG_SEGMENT_BYTES <= LIMIT_LOG_SEGMENT_BYTES, "our own segments must be readable");
+static_assert(LIMIT_MESSAGE_BYTES < LIMIT_WAITING_BYTES, "a command must fit the queue");
+static_assert(LIMIT_MESSAGE_BYTES < LIMIT_WAITING_READ_BYTES, "a read must fit the queue");
+static_assert(LIMIT_REPLY_BYTES < LIMIT_CALL_BYTES, "a reply must fit what is held");
+static_assert(LIMIT_MESSAGE_BYTES < LIMIT_CLIENT_CALL_BYTES, "a request must fit what is held");
+static_assert(LIMIT_FORWARDED_CALLS <= LIMIT_CALLS / 2, "followers must not fill the leader");
+static_assert(LIMIT_CALLS <= LIMIT_STREAM_RESETS_BURST, "all calls may expire at once");
+static_assert(TARGET_INFLIGHT_ENTRIES < LIMIT_INFLIGHT_ENTRIES, "room for the barrier");
+static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_RAFT_INFLIGHT_ENTRIES, "we stop before libraft does");
+static_assert(LIMIT_APPEND_BYTES <= LIMIT_APPEND_ITERATION_BYTES &&
+                  LIMIT_APPEND_ITERATION_BYTES + LIMIT_ENTRY_BYTES < LIMIT_PEER_SEND_BYTES,
+              "the frames of one event-loop iteration must fit the queue");
+static_assert(2 * LIMIT_RAFT_INFLIGHT_ENTRIES <= SNAPSHOT_TRAILING_ENTRIES,
+              "a follower that lags slightly must not need a snapshot (Raft rule 12)");
+static_assert(LIMIT_PROMOTION_LAG <= SNAPSHOT_TRAILING_ENTRIES &&
+                  LIMIT_TRANSFER_LAG <= SNAPSHOT_TRAILING_ENTRIES,
+              "a node within these lags must be able to catch up from the log");
+static_assert(UINT64_C(2) * LOG_SEGMENT_BYTES <= SNAPSHOT_LOG_BYTES,
+              "a snapshot must free whole segments");
+static_assert(SNAPSHOT_LOG_ENTRIES < LIMIT_HELD_LOG_ENTRIES && SNAPSHOT_LOG_BYTES < HELD_LOG_BYTES,
+              "a held log must be able to grow beyond the snapshot threshold");
+static_assert(CHECKPOINT_ASK_MS * LIMIT_CHECKPOINT_ASKS < CHECKPOINT_KEPT_MS &&
+                  CHECKPOINT_KEPT_MS < STAGING_KEPT_MS,
+              "a checkpoint must outlive the requests for it, and staged files the checkpoint");
+static_assert(DISK_RESERVE_BYTES >=
+                  LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * STATE_WRITE_BUFFER_BYTES,
+              "the reserve must hold a log segment and the write buffers");
+static_assert(CLOCK_ASK_SOON_MS < CLOCK_ASK_MS &&
+                  CLOCK_ASK_MS + LIMIT_CLOCK_ROUND_MS < LIMIT_CLOCK_AGE_MS,
+              "a clock reading must stay valid until the next one can arrive");
+static_assert(LIMIT_CLOCK_SKEW_MS < LIMIT_CLOCK_STEP_MS,
+              "tolerated clock skew must not count as a step");
+static_assert(LIMIT_UNSYNCED_BYTES + LIMIT_PEER_FRAME_BYTES <= LIMIT_LOG_TAIL_BYTES &&
+                  LIMIT_INFLIGHT_BYTES + LIMIT_ENTRY_BYTES <= LIMIT_LOG_TAIL_BYTES,
+              "unsynced entries must fit the in-memory tail, which is their only copy");
+static_assert(LIMIT_UNSYNCED_ENTRIES + LIMIT_APPEND_ENTRIES <= LIMIT_LOG_TAIL_ENTRIES,
+              "unsynced entries must fit the in-memory tail, which is their only copy");
+static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes must fit the queue");
 
 /* ---- gateway ---- */
 
@@ -822,7 +822,7 @@ _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes mus
 #define BROKER_PAUSE_MIN_MS 100
 #define BROKER_PAUSE_MAX_MS 5000
 
-_Static_assert(EVENT_CALL_TIMEOUT_MS < 1000 * BROKER_HEARTBEAT_S,
-               "a call to the cluster must end before the broker's heartbeat times out");
+static_assert(EVENT_CALL_TIMEOUT_MS < 1000 * BROKER_HEARTBEAT_S,
+              "a call to the cluster must end before the broker's heartbeat times out");
 
 #endif

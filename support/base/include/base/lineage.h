@@ -14,7 +14,6 @@
 #ifndef BASE_LINEAGE_H
 #define BASE_LINEAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -11,7 +11,6 @@
 #ifndef BASE_LISTENING_H
 #define BASE_LISTENING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

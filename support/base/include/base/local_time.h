@@ -7,7 +7,6 @@
 #ifndef BASE_LOCAL_TIME_H
 #define BASE_LOCAL_TIME_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

@@ -2,8 +2,6 @@
 #ifndef BASE_SHOWN_PATH_H
 #define BASE_SHOWN_PATH_H
 
-#include <stdbool.h>
-
 /* Returns true only if the value is clearly not a secret. That is the case if any of these
  * holds:
  * - Its first path component exists, as a file or a directory.

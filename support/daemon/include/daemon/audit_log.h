@@ -17,7 +17,6 @@
 #ifndef DAEMON_AUDIT_LOG_H
 #define DAEMON_AUDIT_LOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"

@@ -14,7 +14,6 @@
 #ifndef DAEMON_LOG_H
 #define DAEMON_LOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum log_level { LOG_DEBUG, LOG_INFO, LOG_WARNING, LOG_ERROR };
@@ -58,6 +57,6 @@ void log_write_always(const char *event, const struct log_field *fields, int cou
 
 /* Logs the message to stderr and to the log file, and exits immediately without any cleanup. Use it
  * for faults after which nothing may be acknowledged. */
-_Noreturn void log_fatal(const char *event, const char *message);
+[[noreturn]] void log_fatal(const char *event, const char *message);
 
 #endif

@@ -10,7 +10,6 @@
 #ifndef DAEMON_LOG_FILE_H
 #define DAEMON_LOG_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error.h"

@@ -5,7 +5,6 @@
 #ifndef DAEMON_OPTION_LIST_H
 #define DAEMON_OPTION_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

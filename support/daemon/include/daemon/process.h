@@ -2,7 +2,6 @@
 #ifndef DAEMON_PROCESS_H
 #define DAEMON_PROCESS_H
 
-#include <stdbool.h>
 #include <uv.h>
 
 /* Delivers signals as callbacks on an event loop. */

@@ -18,7 +18,6 @@
 #ifndef TLS_CONTEXT_H
 #define TLS_CONTEXT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"

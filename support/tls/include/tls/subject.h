@@ -2,8 +2,6 @@
 #ifndef TLS_SUBJECT_H
 #define TLS_SUBJECT_H
 
-#include <stdbool.h>
-
 #include "base/limits.h"
 
 /* Extracts the common name from a subject such as "CN=orders,O=Shop" (RFC 4514). Returns false if

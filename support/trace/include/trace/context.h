@@ -10,7 +10,6 @@
 #ifndef TRACE_CONTEXT_H
 #define TRACE_CONTEXT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/bytes.h"

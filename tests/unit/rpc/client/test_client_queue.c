@@ -14,7 +14,7 @@ static struct result results[LIMIT_CLIENT_CALLS + 1];
 static size_t started;
 static size_t submitted; /* to nghttp2 */
 
-__typeof__(nghttp2_submit_request) __real_nghttp2_submit_request, __wrap_nghttp2_submit_request;
+typeof(nghttp2_submit_request) __real_nghttp2_submit_request, __wrap_nghttp2_submit_request;
 
 int32_t __wrap_nghttp2_submit_request(nghttp2_session *session,
                                       const nghttp2_priority_spec *priority,

@@ -13,7 +13,7 @@
     "POST /test.Test/Echo HTTP/1.1\r\nHost: localhost\r\n"                                         \
     "Content-Type: application/proto\r\nContent-Length: 5\r\n\r\nhello"
 
-__typeof__(uv_hrtime) __real_uv_hrtime, __wrap_uv_hrtime;
+typeof(uv_hrtime) __real_uv_hrtime, __wrap_uv_hrtime;
 
 /* Each reading takes half of the budget, so an iteration serves at most two connections. */
 uint64_t __wrap_uv_hrtime(void)

@@ -6,7 +6,7 @@
 #include <semaphore.h>
 #include <stdatomic.h>
 
-static _Thread_local bool should_pause;
+static thread_local bool should_pause;
 static atomic_bool is_destroying;
 static sem_t paused;
 static sem_t may_continue;
@@ -25,8 +25,8 @@ static bool has_deletions(void)
 }
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
-__typeof__(rocksdb_iter_destroy) __real_rocksdb_iter_destroy, __wrap_rocksdb_iter_destroy;
-__typeof__(rocksdb_checkpoint_object_create) __real_rocksdb_checkpoint_object_create,
+typeof(rocksdb_iter_destroy) __real_rocksdb_iter_destroy, __wrap_rocksdb_iter_destroy;
+typeof(rocksdb_checkpoint_object_create) __real_rocksdb_checkpoint_object_create,
     __wrap_rocksdb_checkpoint_object_create;
 int __real_pthread_rwlock_wrlock(pthread_rwlock_t *lock);
 int __wrap_pthread_rwlock_wrlock(pthread_rwlock_t *lock);
