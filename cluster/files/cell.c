@@ -8,6 +8,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 
 #include "base/limits.h"
 
@@ -102,8 +103,8 @@ static bool split_number(struct bytes text, struct parts *parts)
 static bool accumulate_digits(struct bytes digits, int64_t *sum)
 {
     for (size_t i = 0; i < digits.len; i++) {
-        if (__builtin_mul_overflow(*sum, (int64_t)10, sum) ||
-            __builtin_add_overflow(*sum, (int64_t)(digits.data[i] - '0'), sum)) {
+        if (ckd_mul(sum, *sum, (int64_t)10) ||
+            ckd_add(sum, *sum, (int64_t)(digits.data[i] - '0'))) {
             return false;
         }
     }
@@ -328,7 +329,7 @@ static bool parse_number(struct bytes cell, enum decimal_mark mark, bool allows_
         sum = fits ? -sum - (millionths != 0) : 0;
         millionths = DECIMAL_SCALE - millionths;
     } else if (millionths == DECIMAL_SCALE) {
-        fits = fits && !__builtin_add_overflow(sum, 1, &sum);
+        fits = fits && !ckd_add(&sum, sum, 1);
     }
     if (!fits || sum < min || sum > max) {
         return error_set(error, "is not between %" PRId64 " and %" PRId64, min, max);

@@ -16,6 +16,7 @@
  */
 #include <inttypes.h>
 #include <stdarg.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -70,7 +71,7 @@ struct worker {
 static int64_t add_units(int64_t sum, int64_t units)
 {
     int64_t result;
-    return __builtin_add_overflow(sum, units, &result) ? INT64_MAX : result;
+    return ckd_add(&result, sum, units) ? INT64_MAX : result;
 }
 
 /* ---- filling a call ---- */

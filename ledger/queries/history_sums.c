@@ -10,6 +10,7 @@
 #include "history.h"
 
 #include <assert.h>
+#include <stdckdint.h>
 
 #include "queries/history_walk.h"
 
@@ -27,7 +28,7 @@ struct sum_query {
 /* Adds `value` to *sum, saturating on overflow. */
 static void add_saturating(int64_t *sum, int64_t value)
 {
-    if (__builtin_add_overflow(*sum, value, sum)) {
+    if (ckd_add(sum, *sum, value)) {
         *sum = value > 0 ? INT64_MAX : INT64_MIN;
     }
 }

@@ -5,6 +5,7 @@
 #include "reports/abc.h"
 
 #include <assert.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 static const double percent_before_next_class[REPORT_CLASSES - 1] = {80, 95};
@@ -86,7 +87,7 @@ void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES])
     for (size_t i = 0; i < count; i++) {
         struct report_class *sum = &classes[abc_class_of(abc, sales[i].net_sold) - 'A'];
         int64_t units;
-        bool overflows = __builtin_mul_overflow(sales[i].net_sold, sales[i].skus, &units);
+        bool overflows = ckd_mul(&units, sales[i].net_sold, sales[i].skus);
         sum->skus += sales[i].skus;
         report_add(&sum->net_sold, overflows ? INT64_MAX : units);
     }

@@ -5,6 +5,8 @@
 #ifndef LEDGER_REPORTS_SCAN_H
 #define LEDGER_REPORTS_SCAN_H
 
+#include <stdckdint.h>
+
 #include "ledger/report.h"
 
 struct demand;
@@ -74,7 +76,7 @@ bool report_scan_counts(struct report_scan *scan);
  * negated. */
 static inline void report_add(int64_t *sum, int64_t value)
 {
-    if (__builtin_add_overflow(*sum, value, sum)) {
+    if (ckd_add(sum, *sum, value)) {
         *sum = value > 0 ? INT64_MAX : -INT64_MAX;
     }
 }

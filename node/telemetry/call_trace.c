@@ -8,6 +8,7 @@
  */
 #include "call_trace.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -169,8 +170,7 @@ static void record_command(struct traced_command *traced, const struct ledger_co
     traced->lines = command->line_count;
     traced->quantity = has_lines ? 0 : command->quantity;
     for (uint32_t i = 0; i < command->line_count; i++) {
-        if (__builtin_add_overflow(traced->quantity, command->lines[i].quantity,
-                                   &traced->quantity)) {
+        if (ckd_add(&traced->quantity, traced->quantity, command->lines[i].quantity)) {
             traced->quantity = INT64_MAX; /* the ledger will refuse the command */
             break;
         }

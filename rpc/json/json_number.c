@@ -6,6 +6,7 @@
 
 #include <float.h>
 #include <math.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 /* Further digits of an exponent are ignored once it reaches this value, so it cannot overflow. */
@@ -22,9 +23,8 @@ static void add_digit(struct integer *integer, uint64_t digit)
     if (integer->overflowed) {
         return;
     }
-    integer->overflowed =
-        __builtin_mul_overflow(integer->magnitude, UINT64_C(10), &integer->magnitude) ||
-        __builtin_add_overflow(integer->magnitude, digit, &integer->magnitude);
+    integer->overflowed = ckd_mul(&integer->magnitude, integer->magnitude, UINT64_C(10)) ||
+                          ckd_add(&integer->magnitude, integer->magnitude, digit);
 }
 
 /* Multiplies by 10 to the power `places`, which may be negative. Returns false if the result is not

@@ -2,6 +2,7 @@
 #include "base/amount.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,8 +41,8 @@ bool amount_parse(const char *text, const struct amount_unit *units, uint64_t de
         uint64_t number = 0;
         size_t len = strspn(at, digits);
         for (size_t i = 0; i < len; i++) {
-            if (__builtin_mul_overflow(number, UINT64_C(10), &number) ||
-                __builtin_add_overflow(number, (uint64_t)(at[i] - '0'), &number)) {
+            if (ckd_mul(&number, number, UINT64_C(10)) ||
+                ckd_add(&number, number, (uint64_t)(at[i] - '0'))) {
                 return false;
             }
         }
@@ -54,8 +55,7 @@ bool amount_parse(const char *text, const struct amount_unit *units, uint64_t de
             return false;
         }
         uint64_t multiplier = is_bare ? default_multiplier : unit->size;
-        if (__builtin_mul_overflow(number, multiplier, &number) ||
-            __builtin_add_overflow(sum, number, &sum)) {
+        if (ckd_mul(&number, number, multiplier) || ckd_add(&sum, sum, number)) {
             return false;
         }
         at = name + name_len;

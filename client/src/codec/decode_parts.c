@@ -4,6 +4,8 @@
  */
 #include "decode_parts.h"
 
+#include <stdckdint.h>
+
 void *decode_unpack(struct scratch *scratch, const ProtobufCMessageDescriptor *descriptor,
                     struct bytes reply, struct error *error)
 {
@@ -28,8 +30,7 @@ int64_t decode_timestamp_ms(const Google__Protobuf__Timestamp *timestamp)
         return 0;
     }
     int64_t ms;
-    if (__builtin_mul_overflow(timestamp->seconds, 1000, &ms) ||
-        __builtin_add_overflow(ms, timestamp->nanos / 1000000, &ms)) {
+    if (ckd_mul(&ms, timestamp->seconds, 1000) || ckd_add(&ms, ms, timestamp->nanos / 1000000)) {
         return timestamp->seconds < 0 ? INT64_MIN : INT64_MAX;
     }
     return ms;
@@ -42,8 +43,7 @@ int64_t decode_duration_ms(const Google__Protobuf__Duration *duration)
     }
     int64_t fraction_ms = ((int64_t)duration->nanos + 999999) / 1000000; /* rounded up */
     int64_t ms;
-    if (__builtin_mul_overflow(duration->seconds, 1000, &ms) ||
-        __builtin_add_overflow(ms, fraction_ms, &ms)) {
+    if (ckd_mul(&ms, duration->seconds, 1000) || ckd_add(&ms, ms, fraction_ms)) {
         return duration->seconds < 0 ? INT64_MIN : INT64_MAX;
     }
     return ms;

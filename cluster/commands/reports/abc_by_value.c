@@ -4,6 +4,8 @@
  */
 #include "abc_by_value.h"
 
+#include <stdckdint.h>
+
 #include "output/readable.h"
 #include "report_pages.h"
 
@@ -33,7 +35,7 @@ static void write_row(struct report_output *output, const struct abc_sku *sku,
  * computes. */
 static void add_units(int64_t *sum, int64_t units)
 {
-    if (__builtin_add_overflow(*sum, units, sum)) {
+    if (ckd_add(sum, *sum, units)) {
         *sum = units > 0 ? INT64_MAX : INT64_MIN;
     }
 }

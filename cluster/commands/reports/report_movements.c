@@ -3,6 +3,7 @@
  * the closing stock of a period. It reads all pages even if it shows few rows, to sum the totals.
  */
 #include <inttypes.h>
+#include <stdckdint.h>
 
 #include "cost_file.h"
 #include "movement_output.h"
@@ -26,7 +27,7 @@ struct movement_run {
     bool overflowed;
 };
 
-#define ADD(run, sum, part) ((run)->overflowed |= __builtin_add_overflow(sum, part, &(sum)))
+#define ADD(run, sum, part) ((run)->overflowed |= ckd_add(&(sum), sum, part))
 
 static signed_money value_of(const struct movement_subject *subject, int64_t units)
 {

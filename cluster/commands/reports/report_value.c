@@ -5,6 +5,8 @@
  * Units in transit are counted at their destination warehouse, in separate columns. The table
  * output format shows their sum in a separate row below the total.
  */
+#include <stdckdint.h>
+
 #include "cost_file.h"
 #include "files/stock_keys.h"
 #include "in_transit.h"
@@ -31,8 +33,8 @@ struct valuation {
 
 static void add_amount(struct valuation *sum, struct amount *total, struct amount amount)
 {
-    sum->overflowed |= __builtin_add_overflow(total->value, amount.value, &total->value);
-    sum->overflowed |= __builtin_add_overflow(total->units, amount.units, &total->units);
+    sum->overflowed |= ckd_add(&total->value, total->value, amount.value);
+    sum->overflowed |= ckd_add(&total->units, total->units, amount.units);
 }
 
 /* Writes a cell with the amount, or an empty cell if `amount` is NULL. */

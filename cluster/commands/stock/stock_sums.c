@@ -5,6 +5,7 @@
 #include "stock_sums.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -105,7 +106,7 @@ static void tabulate_sum(struct table *table, const hf_v1_stock_sum *sum, bool s
         tabulate_place(table, sum->places[i], shows_promisable);
         /* The reply has no total of backordered units, so sum them here, saturating at
          * INT64_MAX. */
-        if (__builtin_add_overflow(backordered, sum->places[i]->stock->backordered, &backordered)) {
+        if (ckd_add(&backordered, backordered, sum->places[i]->stock->backordered)) {
             backordered = INT64_MAX;
         }
     }

@@ -2,13 +2,14 @@
 #include "exported_rows.h"
 
 #include <math.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #define SHOWN_SKU_BYTES 60
-#define DAMAGED_CELL    "is damaged; copy the cell from the original export, or empty it in a new row"
+#define DAMAGED_CELL "is damaged; copy the cell from the original export, or empty it in a new row"
 /* A spreadsheet may show as few as three digits of a number with an exponent. */
 #define EXPONENT_ERROR 0.01
 
@@ -275,7 +276,7 @@ void exported_rows_merge(const struct stock_list *list, struct stock_row *sum,
         sum->exported = row->exported;
         return;
     }
-    if (__builtin_add_overflow(merged->listed_units, added->listed_units, &merged->listed_units)) {
+    if (ckd_add(&merged->listed_units, merged->listed_units, added->listed_units)) {
         merged->fault = EXPORTED_OTHER_LOT;
     }
     keep_stated(&merged->policy.low_stock_threshold, added->policy.low_stock_threshold);
