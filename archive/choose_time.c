@@ -46,10 +46,9 @@ static void add_candidate(struct candidates *candidates, uint64_t index)
     }
 }
 
-static bool note_entry(void *context, const struct archive_entry *entry, struct error *error)
+static bool note_entry(void *context, const struct archive_entry *entry, struct error *)
 {
     struct position *position = context;
-    (void)error;
     if (position->next_ms == 0 && entry->time_ms > position->wanted_ms) {
         position->index = entry->index - 1;
         position->next_ms = entry->time_ms;

@@ -138,11 +138,10 @@ bool archive_check_record(struct archive_store *store, int64_t now_ms, struct er
            archive_store_list(store, FOLDER_CHECKS, remove_other_check, &checks, error);
 }
 
-static bool note_latest(void *context, const struct archive_object *object, struct error *error)
+static bool note_latest(void *context, const struct archive_object *object, struct error *)
 {
     int64_t *latest_ms = context;
     int64_t time_ms;
-    (void)error;
     if (parse_check(object->name, &time_ms) && time_ms > *latest_ms) {
         *latest_ms = time_ms;
     }

@@ -271,11 +271,8 @@ struct cover {
     bool replaces_parts;
 };
 
-static bool ignore_entry(void *context, const struct archive_entry *entry, struct error *error)
+static bool ignore_entry(void *, const struct archive_entry *, struct error *)
 {
-    (void)context;
-    (void)entry;
-    (void)error;
     return true;
 }
 

@@ -78,13 +78,8 @@ static bool is_cancelled(const struct archive_store *store)
 }
 
 /* libcurl aborts the transfer if this callback returns nonzero. */
-static int on_progress(void *context, curl_off_t download_total, curl_off_t downloaded,
-                       curl_off_t upload_total, curl_off_t uploaded)
+static int on_progress(void *context, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
 {
-    (void)download_total;
-    (void)downloaded;
-    (void)upload_total;
-    (void)uploaded;
     return is_cancelled(context);
 }
 

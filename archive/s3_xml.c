@@ -21,10 +21,9 @@ struct parsing {
     struct archive_object object;
 };
 
-static void on_start(void *context, const char *element, const char **attributes)
+static void on_start(void *context, const char *element, const char **)
 {
     struct parsing *parsing = context;
-    (void)attributes;
     parsing->text_len = 0;
     parsing->document->is_listing |= strcmp(element, "ListBucketResult") == 0;
     if (strcmp(element, "Contents") == 0) {

@@ -31,10 +31,8 @@ struct bench {
 
 /* ---- the server ---- */
 
-static void on_identify(void *context, struct rpc_call *call, struct bytes message)
+static void on_identify(void *, struct rpc_call *call, struct bytes)
 {
-    (void)context;
-    (void)message;
     rpc_call_reply(call, BYTES_LITERAL("\x0a\x05"
                                        "bench"));
 }
@@ -45,16 +43,13 @@ static void on_echo(void *context, struct rpc_call *call, struct bytes message)
     authenticator_dispatch(bench->authenticator, call, message);
 }
 
-static void enter(void *context, struct rpc_call *call, hf_client *client, struct bytes message)
+static void enter(void *, struct rpc_call *call, hf_client *, struct bytes message)
 {
-    (void)context;
-    (void)client;
     rpc_call_reply(call, message);
 }
 
-static void pass_change(void *context)
+static void pass_change(void *)
 {
-    (void)context;
 }
 
 static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,

@@ -38,10 +38,9 @@ struct path {
     bool has_allocation;
 };
 
-static void on_result(void *context, uint32_t position, const struct ledger_result *result)
+static void on_result(void *context, uint32_t, const struct ledger_result *result)
 {
     struct path *path = context;
-    (void)position;
     arena_reset(&path->replies);
     buffer_clear(&path->reply);
     result_reply_pack(&path->reply, &path->replies, result);

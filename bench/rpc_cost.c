@@ -36,9 +36,8 @@ struct bench {
     uint8_t message[MESSAGE_BYTES];
 };
 
-static void pass_closed(void *context)
+static void pass_closed(void *)
 {
-    (void)context;
 }
 
 static void finish(struct bench *bench)
@@ -52,9 +51,8 @@ static void finish(struct bench *bench)
 
 /* ---- unary ---- */
 
-static void on_echo(void *context, struct rpc_call *call, struct bytes message)
+static void on_echo(void *, struct rpc_call *call, struct bytes message)
 {
-    (void)context;
     rpc_call_reply(call, message);
 }
 
@@ -92,24 +90,21 @@ static void on_ready(void *context, struct rpc_call *call)
     rpc_call_end(call);
 }
 
-static void on_stream(void *context, struct rpc_call *call, struct bytes message)
+static void on_stream(void *context, struct rpc_call *call, struct bytes)
 {
-    (void)message;
     if (rpc_call_stream(call, on_ready, context)) {
         on_ready(context, call);
     }
 }
 
-static void on_message(void *context, struct rpc_request *request, struct bytes message)
+static void on_message(void *context, struct rpc_request *, struct bytes message)
 {
-    (void)request;
     struct bench *bench = context;
     bench->received += message.len == MESSAGE_BYTES;
 }
 
-static void on_end(void *context, const struct rpc_outcome *outcome)
+static void on_end(void *context, const struct rpc_outcome *)
 {
-    (void)outcome;
     finish(context);
 }
 
@@ -136,15 +131,12 @@ static void *begin_trace(void *context, struct rpc_call *call)
     return kept;
 }
 
-static void pass_trace(void *context, void *trace)
+static void pass_trace(void *, void *)
 {
-    (void)context;
-    (void)trace;
 }
 
-static void pass_outcome(void *context, void *trace, const struct rpc_call_outcome *outcome)
+static void pass_outcome(void *context, void *trace, const struct rpc_call_outcome *)
 {
-    (void)outcome;
     pass_trace(context, trace);
 }
 

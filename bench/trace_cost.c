@@ -15,9 +15,8 @@
 
 #define SPANS 5 /* the call, wait, commit, apply, reply */
 
-static void on_closed(void *context)
+static void on_closed(void *)
 {
-    (void)context;
 }
 
 /* As a node does it with each call. */

@@ -224,16 +224,13 @@ static void *begin_trace(void *context, struct rpc_call *call)
     return traces_begin(gateway->tracer, call);
 }
 
-static void clear_log_trace(void *context, void *trace)
+static void clear_log_trace(void *, void *)
 {
-    (void)context;
-    (void)trace;
     log_set_trace(NULL);
 }
 
-static void on_call_answered(void *context, void *trace, const struct rpc_call_outcome *outcome)
+static void on_call_answered(void *, void *trace, const struct rpc_call_outcome *outcome)
 {
-    (void)context;
     traces_answered(trace, outcome->status);
 }
 
@@ -414,9 +411,8 @@ void gateway_stop(struct gateway *gateway, void (*stopped)(void *context), void 
 
 /* ---- startup ---- */
 
-static void on_notice(void *context, const char *text)
+static void on_notice(void *, const char *text)
 {
-    (void)context;
     log_info("client", LOG_TEXT("message", text));
 }
 

@@ -515,9 +515,8 @@ static enum rpc_call_policy policy_of(const hf_request *request)
     return request->command.kind == HF_SET_STOCK ? RPC_POLICY_DROPPABLE : RPC_POLICY_NONE;
 }
 
-static void on_caller_left(void *context, struct rpc_call *call)
+static void on_caller_left(void *context, struct rpc_call *)
 {
-    (void)call;
     ((struct job *)context)->is_abandoned = true;
 }
 

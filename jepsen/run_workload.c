@@ -160,10 +160,9 @@ static bool check_ledger_version(const struct arguments *arguments, struct error
     return !is_older;
 }
 
-static const char *endpoints_of(void *context, uint32_t client_number)
+static const char *endpoints_of(void *context, uint32_t)
 {
     const struct arguments *arguments = context;
-    (void)client_number;
     return arguments->endpoints;
 }
 

@@ -32,15 +32,13 @@ void node_size_pool(void)
     setenv("UV_THREADPOOL_SIZE", POOL_THREADS, 0); /* libuv reads this on the pool's first use */
 }
 
-static uint64_t env_monotonic_ms(void *context)
+static uint64_t env_monotonic_ms(void *)
 {
-    (void)context;
     return node_now_ms();
 }
 
-static int64_t env_wall_ms(void *context)
+static int64_t env_wall_ms(void *)
 {
-    (void)context;
     return build_wall_ms();
 }
 
@@ -87,9 +85,8 @@ static bool env_prefetches(void *context, const struct entry *entry)
     return stock_prefetch_delays(&node->prefetch, node->core, entry);
 }
 
-static void env_warn(void *context, const char *what, const char *message_text)
+static void env_warn(void *, const char *what, const char *message_text)
 {
-    (void)context;
     if (strcmp(what, EVENT_SUPERSEDED) == 0) {
         log_info(what, LOG_TEXT("message", message_text));
     } else {
@@ -126,9 +123,8 @@ static bool env_open_state(void *context, const char *path, struct state_store *
     return true;
 }
 
-static bool env_check_state(void *context, const char *path, struct error *error)
+static bool env_check_state(void *, const char *path, struct error *error)
 {
-    (void)context;
     enum check_result result = file_check_state(path, error);
     error->kind = result == CHECK_DAMAGED ? ERROR_DAMAGED : ERROR_OTHER;
     return result == CHECK_SOUND;

@@ -122,9 +122,8 @@ static void on_log_written(void *context, uint64_t generation, uint64_t last_ind
     }
 }
 
-static void on_log_failed(void *context, const struct error *error)
+static void on_log_failed(void *, const struct error *error)
 {
-    (void)context;
     log_fatal("log", error->text);
 }
 

@@ -108,9 +108,8 @@ static void on_refused(void *context, uint64_t peer_id, const char *reason)
 
 /* Logs a rejected connection from a node of another cluster, or from one with a false identity. The
  * transport already limits the rate of these events. */
-static void on_connection_rejected(void *context, const char *who, const char *reason)
+static void on_connection_rejected(void *, const char *who, const char *reason)
 {
-    (void)context;
     log_warning("turned-away", LOG_TEXT("who", who), LOG_TEXT("reason", reason));
 }
 

@@ -32,10 +32,9 @@ static void on_check(uv_check_t *handle)
     run_items(handle->data, true);
 }
 
-static void on_idle(uv_idle_t *handle)
+static void on_idle(uv_idle_t *)
 {
     /* An active idle handle keeps the loop from blocking; there is nothing else to do. */
-    (void)handle;
 }
 
 void deferred_queue_open(struct deferred_queue *queue, uv_loop_t *loop)

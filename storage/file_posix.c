@@ -78,17 +78,14 @@ static struct file *open_with(const char *path, int flags, const char *what, str
     return file;
 }
 
-static struct file *posix_open(void *context, const char *path, bool create, struct error *error)
+static struct file *posix_open(void *, const char *path, bool create, struct error *error)
 {
-    (void)context;
     return create ? open_with(path, O_RDWR | O_CREAT, "open or create the file for writing", error)
                   : open_with(path, O_RDWR, "open the file for writing", error);
 }
 
-static struct file *posix_open_read_only(void *context, const char *path, bool create,
-                                         struct error *error)
+static struct file *posix_open_read_only(void *, const char *path, bool create, struct error *error)
 {
-    (void)context;
     assert(!create);
     return open_with(path, O_RDONLY, "open the file", error);
 }
@@ -296,37 +293,30 @@ static bool posix_list(void *context, const char *directory,
     }
 }
 
-static bool posix_remove(void *context, const char *path, struct error *error)
+static bool posix_remove(void *, const char *path, struct error *error)
 {
-    (void)context;
     return unlink(path) == 0 || fail_with_errno(error, "remove the file", path, errno);
 }
 
-static int remove_visited(const char *path, const struct stat *status, int type, struct FTW *walk)
+static int remove_visited(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)status;
-    (void)type;
-    (void)walk;
     return remove(path);
 }
 
-static bool posix_remove_tree(void *context, const char *path, struct error *error)
+static bool posix_remove_tree(void *, const char *path, struct error *error)
 {
-    (void)context;
     /* Symbolic links are not followed, so nothing outside the tree is touched. */
     return nftw(path, remove_visited, TREE_DESCRIPTORS, FTW_DEPTH | FTW_PHYS) == 0 ||
            fail_with_errno(error, "remove the directory and its contents", path, errno);
 }
 
-static bool posix_rename(void *context, const char *from, const char *to, struct error *error)
+static bool posix_rename(void *, const char *from, const char *to, struct error *error)
 {
-    (void)context;
     return rename(from, to) == 0 || fail_with_errno(error, "rename", from, errno);
 }
 
-static bool posix_make_directory(void *context, const char *path, struct error *error)
+static bool posix_make_directory(void *, const char *path, struct error *error)
 {
-    (void)context;
     if (mkdir(path, DIRECTORY_MODE) == 0) {
         return true;
     }
@@ -338,9 +328,8 @@ static bool posix_make_directory(void *context, const char *path, struct error *
     return fail_with_errno(error, "create the directory", path, code);
 }
 
-static bool posix_sync_directory(void *context, const char *directory, struct error *error)
+static bool posix_sync_directory(void *, const char *directory, struct error *error)
 {
-    (void)context;
     int fd;
     do {
         fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -354,10 +343,8 @@ static bool posix_sync_directory(void *context, const char *directory, struct er
     return synced || fail_with_errno(error, "sync the directory to disk", directory, code);
 }
 
-static bool posix_free_bytes(void *context, const char *directory, uint64_t *bytes,
-                             struct error *error)
+static bool posix_free_bytes(void *, const char *directory, uint64_t *bytes, struct error *error)
 {
-    (void)context;
     struct statvfs status;
     int result;
     do {

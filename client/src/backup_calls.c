@@ -160,11 +160,8 @@ static hf_verdict decode_finish(void *object, struct bytes reply, uint32_t attem
 }
 
 /* Decodes a reply that carries no data. */
-static hf_verdict decode_nothing(void *object, struct bytes reply, uint32_t attempts,
-                                 struct error *error)
+static hf_verdict decode_nothing(void *object, struct bytes, uint32_t attempts, struct error *)
 {
-    (void)reply;
-    (void)error;
     *(hf_backup_part *)object = (hf_backup_part){HF_OK, hf_verdict_text(HF_OK), attempts, NULL, 0};
     return HF_OK;
 }

@@ -7,12 +7,10 @@
 /* The encoding of HealthCheckRequest {service: "commands"}. */
 #define COMMANDS_REQUEST BYTES_LITERAL("\012\010commands")
 
-static hf_verdict decode_health(void *object, struct bytes reply, uint32_t attempts,
-                                struct error *error)
+static hf_verdict decode_health(void *object, struct bytes reply, uint32_t attempts, struct error *)
 {
     hf_health *health = object;
     bool is_serving = bytes_begin_with(reply, HEALTH_SERVING);
-    (void)error;
     health->verdict = is_serving ? HF_OK : HF_REFUSED;
     health->message = is_serving ? hf_verdict_text(HF_OK) : "the node does not accept commands";
     health->attempts = attempts;

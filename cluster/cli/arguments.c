@@ -264,9 +264,8 @@ static bool append_value(const struct command_option *option, const char *what, 
     return check_text(what, bytes_of_string(value), (size_t)option->max, error);
 }
 
-void list_keep_all(struct buffer *kept, const char *earlier, const char *later)
+void list_keep_all(struct buffer *kept, const char *earlier, const char *)
 {
-    (void)later;
     buffer_printf(kept, "%s,", earlier);
 }
 

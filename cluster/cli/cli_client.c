@@ -216,9 +216,8 @@ bool cli_connect(struct cli *cli)
 
 static volatile sig_atomic_t interrupted;
 
-static void on_interrupt(int signal_number)
+static void on_interrupt(int)
 {
-    (void)signal_number;
     interrupted = 1;
 }
 

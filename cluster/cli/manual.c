@@ -69,9 +69,8 @@ static void print_options(const struct command_option *table)
     }
 }
 
-static void print_synopsis(void *user, const struct command_syntax *syntax)
+static void print_synopsis(void *, const struct command_syntax *syntax)
 {
-    (void)user;
     printf(".Nm\n.Cm %s\n", syntax->name);
     if (*syntax->operands != '\0') {
         printf(".Ar %s\n", syntax->operands);
@@ -91,9 +90,8 @@ static void print_examples(const char *examples)
     fputs(".Ed\n", stdout);
 }
 
-static void print_subcommand(void *user, const struct command_syntax *syntax)
+static void print_subcommand(void *, const struct command_syntax *syntax)
 {
-    (void)user;
     printf(".Ss %s %s\n", syntax->name, syntax->operands);
     print_text(syntax->summary);
     if (syntax->details != NULL) {
@@ -116,9 +114,8 @@ static void print_subcommand(void *user, const struct command_syntax *syntax)
     fputs(".El\n", stdout);
 }
 
-static void print_common(void *user, const struct command_syntax *syntax)
+static void print_common(void *, const struct command_syntax *syntax)
 {
-    (void)user;
     fputs(".Bl -tag -width Ds\n", stdout);
     for (const struct command_option *option = syntax->common; option->kind != OPTION_END;
          option++) {

@@ -365,10 +365,9 @@ enum csv_outcome csv_read(struct csv_reader *csv, struct error *error)
     }
 }
 
-long bytes_source(void *user, void *into, size_t size, struct error *error)
+long bytes_source(void *user, void *into, size_t size, struct error *)
 {
     struct bytes *left = user;
-    (void)error;
     size_t len = left->len < size ? left->len : size;
     if (len > 0) {
         memcpy(into, left->data, len);

@@ -69,10 +69,9 @@ static bool on_workbook_element(void *user, const char *name, const char **attri
 }
 
 static bool on_package_element(void *user, const char *name, const char **attributes,
-                               struct error *error)
+                               struct error *)
 {
     struct xlsx *xlsx = user;
-    (void)error;
     if (xlsx_is_relationship(name, attributes, "officeDocument")) {
         xlsx_target_path("", attributes, xlsx->workbook_path);
     }
@@ -80,11 +79,10 @@ static bool on_package_element(void *user, const char *name, const char **attrib
 }
 
 static bool on_relationship_element(void *user, const char *name, const char **attributes,
-                                    struct error *error)
+                                    struct error *)
 {
     struct xlsx *xlsx = user;
     const char *id = xml_attribute(attributes, "Id");
-    (void)error;
     if (xlsx_is_relationship(name, attributes, "sharedStrings")) {
         xlsx_target_path(xlsx->workbook_path, attributes, xlsx->strings_path);
     } else if (xlsx_is_relationship(name, attributes, "styles")) {

@@ -104,10 +104,8 @@ static void append_quoted(struct buffer *csv, struct bytes text)
 
 /* ---- shared strings ---- */
 
-static bool start_string(void *user, const char *name, const char **attributes, struct error *error)
+static bool start_string(void *user, const char *name, const char **, struct error *)
 {
-    (void)attributes;
-    (void)error;
     track_text(user, name, true);
     return true;
 }
@@ -251,10 +249,9 @@ static bool start_style(void *user, const char *name, const char **attributes, s
                      FORMATS_MAX, STYLES_MAX);
 }
 
-static bool end_style(void *user, const char *name, struct error *error)
+static bool end_style(void *user, const char *name, struct error *)
 {
     struct xlsx_cells *cells = user;
-    (void)error;
     cells->in_styles = cells->in_styles && !equals(name, "cellXfs");
     return true;
 }

@@ -157,14 +157,9 @@ static void on_text(void *user, const char *text, int len)
     }
 }
 
-static void on_doctype(void *user, const char *name, const char *system_id, const char *public_id,
-                       int has_subset)
+static void on_doctype(void *user, const char *, const char *, const char *, int)
 {
     struct xlsx_part *part = user;
-    (void)name;
-    (void)system_id;
-    (void)public_id;
-    (void)has_subset;
     finish_callback(part, refuse_damaged(&part->error, "XML has a document type"));
 }
 

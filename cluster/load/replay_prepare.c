@@ -95,10 +95,9 @@ static const char *id_of_order(const void *user, size_t invoice)
     return is_return ? NULL : replay_invoice_id(invoices->replay, invoice);
 }
 
-static void note_order(void *user, size_t invoice, const hf_order *order)
+static void note_order(void *user, size_t invoice, const hf_order *)
 {
     struct invoices *invoices = user;
-    (void)order;
     invoices->exist[invoice] = true;
 }
 

@@ -142,11 +142,8 @@ bool playground_directory_save_layout(const struct playground_directory *directo
     return written || error_set(error, "%s: %s", path, strerror(failure));
 }
 
-static int remove_entry(const char *path, const struct stat *status, int kind, struct FTW *walk)
+static int remove_entry(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)status;
-    (void)kind;
-    (void)walk;
     return remove(path);
 }
 

@@ -14,10 +14,9 @@
 #include "base/limits.h"
 #include "daemon/log.h"
 
-static void on_probe_result(void *context, hf_verdict verdict, const char *message)
+static void on_probe_result(void *context, hf_verdict verdict, const char *)
 {
     struct circuit_breaker *breaker = context;
-    (void)message;
     breaker->has_response = verdict != HF_UNREACHABLE;
 }
 

@@ -3,10 +3,9 @@
 
 #include "base/limits.h"
 
-static void on_result(void *context, hf_verdict verdict, const char *message)
+static void on_result(void *context, hf_verdict verdict, const char *)
 {
     struct read_probe *probe = context;
-    (void)message;
     probe->has_succeeded = verdict == HF_OK;
 }
 

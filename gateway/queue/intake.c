@@ -67,18 +67,16 @@ static void on_deleted(void *context, const char *topic, uint64_t count)
                                   "them. Send them again, and raise the topic's retention"));
 }
 
-static void on_shortened(void *context, const char *topic)
+static void on_shortened(void *, const char *topic)
 {
-    (void)context;
     log_error("queue was shortened", LOG_TEXT("topic", topic),
               LOG_TEXT("message", "a queue ends before the committed offset, because the broker "
                                   "has reset it or lost messages. If an event has no result, send "
                                   "it again"));
 }
 
-static void on_unmarked(void *context, const char *message)
+static void on_unmarked(void *, const char *message)
 {
-    (void)context;
     log_warning("broker has no marker", LOG_TEXT("message", message));
 }
 

@@ -84,9 +84,8 @@ static void cancel(struct job *job)
     }
 }
 
-static void reback_goods(struct job *job, const hf_results *none)
+static void reback_goods(struct job *job, const hf_results *)
 {
-    (void)none;
     const SellInfo *in = job_input(job);
     struct reback reback = {.order_id = in->ordersn,
                             .goods.items = job_alloc(job, in->n_goodsinfo * sizeof(hf_line)),
@@ -100,9 +99,8 @@ static void reback_goods(struct job *job, const hf_results *none)
 
 /* The method is not marked as blocking, because a burst of those is refused. Nothing expires in
  * this API, so the goods of a refused Reback would stay sold. */
-static void reback(struct job *job, const void *input)
+static void reback(struct job *job, const void *)
 {
-    (void)input;
     job_continue(job, reback_goods);
 }
 

@@ -318,9 +318,8 @@ static void release_all_goods(struct job *job)
     }
 }
 
-static void reback_goods(struct job *job, const hf_results *none)
+static void reback_goods(struct job *job, const hf_results *)
 {
-    (void)none;
     const Inventory__SellInfo *in = job_input(job);
     const struct reback reback = {
         .order_id = in->ordersn, .goods = goods_of(job), .undo_order = release_all_goods};

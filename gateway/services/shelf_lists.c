@@ -108,15 +108,13 @@ static void list_stocks(struct job *job, bool low_only)
     }
 }
 
-void shelf_list(struct job *job, const void *input)
+void shelf_list(struct job *job, const void *)
 {
-    (void)input;
     list_stocks(job, false);
 }
 
-void shelf_list_low(struct job *job, const void *input)
+void shelf_list_low(struct job *job, const void *)
 {
-    (void)input;
     list_stocks(job, true);
 }
 

@@ -66,15 +66,13 @@ static void close_line(struct job *job, hf_command_kind kind)
     }
 }
 
-void shelf_release(struct job *job, const void *input)
+void shelf_release(struct job *job, const void *)
 {
-    (void)input;
     close_line(job, HF_RELEASE);
 }
 
-void shelf_deduct(struct job *job, const void *input)
+void shelf_deduct(struct job *job, const void *)
 {
-    (void)input;
     close_line(job, HF_DEDUCT);
 }
 
@@ -101,9 +99,8 @@ static void count_expired(const hf_history *page, int64_t *count, int64_t *since
 /* Reports how many reservations expired recently. There is nothing to clean up, because the ledger
  * expires holds itself. To stay fast, the scan reads at most SHOP_EXPIRED_PARTS pages of history,
  * newest first. `since` in the reply is the start of the period covered. */
-void shelf_cleanup_expired(struct job *job, const void *input)
+void shelf_cleanup_expired(struct job *job, const void *)
 {
-    (void)input;
     Shelf__CleanupExpiredResponse out = SHELF__CLEANUP_EXPIRED_RESPONSE__INIT;
     Google__Protobuf__Timestamp since;
     hf_history_filter filter = HF_HISTORY_FILTER;

@@ -269,8 +269,7 @@ static void check_rows_of_all(struct batches *batches)
     }
 }
 
-void check_batches(struct check *check, const struct history *history,
-                   const struct check_options *options)
+void check_batches(struct check *check, const struct history *history, const struct check_options *)
 {
     struct batches batches = {
         .check = check,
@@ -278,7 +277,6 @@ void check_batches(struct check *check, const struct history *history,
         .read_up_to = memory_zalloc((history_stock_count(history) + 1u) * sizeof(uint64_t)),
         .creators = memory_alloc((history->texts.count + 1u) * sizeof(uint32_t)),
     };
-    (void)options;
     collect_parts(&batches);
     if (batches.part_count > 0) {
         check_mark_examined(check);

@@ -437,8 +437,7 @@ static uint32_t end_of(const struct counts *counts, uint32_t first, bool same_co
     return end;
 }
 
-void check_counts(struct check *check, const struct history *history,
-                  const struct check_options *options)
+void check_counts(struct check *check, const struct history *history, const struct check_options *)
 {
     size_t texts = history->texts.count + 1u;
     struct stock_facts *stocks = stock_table(history);
@@ -448,7 +447,6 @@ void check_counts(struct check *check, const struct history *history,
                             .strict = memory_zalloc(texts * sizeof(bool)),
                             .post_requests = memory_zalloc(texts * sizeof(uint32_t)),
                             .on_hand = memory_alloc((history->rows.count + 1u) * sizeof(int64_t))};
-    (void)options;
     find_submissions(&counts);
     find_postings(&counts);
     for (uint32_t first = 0; first < counts.submission_count;) {

@@ -42,13 +42,11 @@ static void look_for_unsound(struct check *check, const struct history *history)
     }
 }
 
-void check_digests(struct check *check, const struct history *history,
-                   const struct check_options *options)
+void check_digests(struct check *check, const struct history *history, const struct check_options *)
 {
     struct digest *reads = memory_alloc((history->operations.count + 1u) * sizeof *reads);
     uint32_t count = 0;
     int64_t compared = 0;
-    (void)options;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
         if (operation->function == FUNCTION_READ_DIGEST && operation->verdict == HF_OK &&

@@ -80,15 +80,13 @@ static struct hold *find_skipped(const struct history *history)
     return holds;
 }
 
-void check_expiry(struct check *check, const struct history *history,
-                  const struct check_options *options)
+void check_expiry(struct check *check, const struct history *history, const struct check_options *)
 {
     uint32_t count;
     uint32_t *sorted = log_order(history, &count);
     int64_t *served_ms = find_served_ms(history);
     struct hold *holds = find_skipped(history);
     int64_t late_reads = 0;
-    (void)options;
     for (uint32_t i = 0; i < count; i++) {
         const struct operation *operation = &history->operations.items[sorted[i]];
         if (operation->order == NAME_NONE || operation->outcome != OUTCOME_OK ||

@@ -400,8 +400,7 @@ static void find_replaced(struct record *record)
     }
 }
 
-void check_record(struct check *check, const struct history *history,
-                  const struct check_options *options)
+void check_record(struct check *check, const struct history *history, const struct check_options *)
 {
     size_t texts = history->texts.count + 1u;
     struct stock_facts *stocks = stock_table(history);
@@ -411,7 +410,6 @@ void check_record(struct check *check, const struct history *history,
                             .holders = memory_zalloc(texts * sizeof(struct holder)),
                             .queue = memory_alloc(texts * sizeof(uint32_t))};
     uint32_t at = 0;
-    (void)options;
     find_read_results(&record);
     find_replaced(&record);
     for (uint32_t stock = 0; stock < history_stock_count(history); stock++) {

@@ -567,10 +567,8 @@ static void summarize(const struct sale *sale)
     check_add_fact(check, "disagreements", sale->violations[RULE_AGREEMENT]);
 }
 
-void check_sale(struct check *check, const struct history *history,
-                const struct check_options *options)
+void check_sale(struct check *check, const struct history *history, const struct check_options *)
 {
-    (void)options;
     if (history->terms.count == 0) {
         return;
     }

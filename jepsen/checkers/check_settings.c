@@ -219,7 +219,7 @@ static void check_order_command(struct settings *settings, uint32_t at)
 }
 
 void check_settings(struct check *check, const struct history *history,
-                    const struct check_options *options)
+                    const struct check_options *)
 {
     struct settings settings = {
         .check = check,
@@ -229,7 +229,6 @@ void check_settings(struct check *check, const struct history *history,
     uint32_t count;
     uint32_t *sorted = log_order(history, &count);
     int64_t changes = 0;
-    (void)options;
     for (int setting = 0; setting < SETTINGS; setting++) {
         find_changes(&settings, (enum setting)setting);
         changes += settings.changes[setting].count;

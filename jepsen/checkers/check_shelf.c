@@ -577,10 +577,8 @@ static bool has_observations(const struct history *history)
     return false;
 }
 
-void check_shelf(struct check *check, const struct history *history,
-                 const struct check_options *options)
+void check_shelf(struct check *check, const struct history *history, const struct check_options *)
 {
-    (void)options;
     if (!has_observations(history)) {
         return;
     }

@@ -13,11 +13,8 @@ static bool start(struct nemesis_context *context, void **state, struct buffer *
     return nodes_start_clone(context->nodes, id, error);
 }
 
-static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
-                 struct error *error)
+static bool stop(struct nemesis_context *context, void *, struct buffer *, struct error *error)
 {
-    (void)state;
-    (void)value;
     return nodes_remove_clone(context->nodes, error);
 }
 

@@ -162,12 +162,11 @@ static bool start_stall(struct nemesis_context *context, void **state, struct bu
     return set_rule(context, &victims, &rule, error);
 }
 
-static bool stop_slow(struct nemesis_context *context, void *state, struct buffer *value,
+static bool stop_slow(struct nemesis_context *context, void *state, struct buffer *,
                       struct error *error)
 {
     struct host_list *victims = state;
     bool ok = set_rule(context, victims, NULL, error);
-    (void)value;
     free(victims);
     return ok;
 }

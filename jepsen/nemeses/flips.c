@@ -51,9 +51,8 @@ static struct {
     uint32_t count;
 } found;
 
-static int collect_file(const char *path, const struct stat *stat, int type, struct FTW *walk)
+static int collect_file(const char *path, const struct stat *stat, int type, struct FTW *)
 {
-    (void)walk;
     if (type == FTW_F && stat->st_size > 0 && found.count < FILES_MAX &&
         strstr(path, found.path_part) != NULL) {
         found.paths[found.count] = memory_strdup(path);
@@ -237,11 +236,9 @@ static void write_verification(struct nemesis_context *context, uint32_t id, str
     hf_free(answer);
 }
 
-static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
-                 struct error *error)
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value, struct error *)
 {
     struct victim *victim = state;
-    (void)error;
     if (victim->id == 0) {
         return true;
     }

@@ -96,12 +96,10 @@ static bool start(struct nemesis_context *context, struct network_fault fault, v
     return apply_fault(context, nodes, false, fault, state, value);
 }
 
-static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
-                 struct error *error)
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value, struct error *)
 {
     struct bad_links *links = state;
     struct network_counts now = network_count(context->network);
-    (void)error;
     buffer_printf(
         value,
         "{:delayed %" PRIu64 " :lost %" PRIu64 " :duplicated %" PRIu64 " :overflowed %" PRIu64 "}",
@@ -116,10 +114,9 @@ static bool stop(struct nemesis_context *context, void *state, struct buffer *va
  * stale read on that follower. Its round trip is longer than the heartbeat interval, so it also
  * repeats its requests and receives late answers. */
 static bool start_slow(struct nemesis_context *context, void **state, struct buffer *value,
-                       struct error *error)
+                       struct error *)
 {
     struct network_fault fault = {.jitter_ms = nemesis_draw(context, 50)};
-    (void)error;
     if (context->is_opening || nemesis_draw(context, 3) == 0) {
         struct host_list nodes = nemesis_members_leader_first(context);
         struct host_list follower = {.ids = {nodes.ids[nodes.count - 1]}, .count = 1};
@@ -131,17 +128,15 @@ static bool start_slow(struct nemesis_context *context, void **state, struct buf
 }
 
 static bool start_lossy(struct nemesis_context *context, void **state, struct buffer *value,
-                        struct error *error)
+                        struct error *)
 {
-    (void)error;
     return start(context, (struct network_fault){.loss_permille = 10 + nemesis_draw(context, 190)},
                  state, value);
 }
 
 static bool start_reordering(struct nemesis_context *context, void **state, struct buffer *value,
-                             struct error *error)
+                             struct error *)
 {
-    (void)error;
     return start(context,
                  (struct network_fault){.jitter_ms = 5 + nemesis_draw(context, 95),
                                         .duplicate_permille = 10 + nemesis_draw(context, 300)},
@@ -149,9 +144,8 @@ static bool start_reordering(struct nemesis_context *context, void **state, stru
 }
 
 static bool start_rate_limited(struct nemesis_context *context, void **state, struct buffer *value,
-                               struct error *error)
+                               struct error *)
 {
-    (void)error;
     return start(
         context,
         (struct network_fault){.bytes_per_second = 20000 + 1000 * nemesis_draw(context, 180)},
@@ -171,9 +165,8 @@ static bool start_rate_limited(struct nemesis_context *context, void **state, st
 #define LATE_TICKS 6 /* length of each on and off phase, in ticks */
 
 static bool start_late(struct nemesis_context *context, void **state, struct buffer *value,
-                       struct error *error)
+                       struct error *)
 {
-    (void)error;
     struct host_list nodes = nemesis_members_leader_first(context);
     nodes.count = 1 + nemesis_draw(context, (nodes.count + 1) / 2);
     return apply_fault(context, nodes, true,
@@ -181,10 +174,9 @@ static bool start_late(struct nemesis_context *context, void **state, struct buf
                        state, value);
 }
 
-static bool tick_late(struct nemesis_context *context, void *state, struct error *error)
+static bool tick_late(struct nemesis_context *context, void *state, struct error *)
 {
     struct bad_links *links = state;
-    (void)error;
     if (++links->ticks % LATE_TICKS == 0) {
         /* The fault is on in the even phases, starting with phase 0. */
         bool is_late = links->ticks / LATE_TICKS % 2 == 0;

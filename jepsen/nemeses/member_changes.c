@@ -42,11 +42,9 @@ static bool tick(struct nemesis_context *context, void *state, struct error *err
                                error);
 }
 
-static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
-                 struct error *error)
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value, struct error *)
 {
     struct members *members = state;
-    (void)error;
     members->steps_during_fault = members->plan.count;
     member_plan_write(value, context, &members->plan);
     return true;
@@ -147,11 +145,10 @@ static bool start_lost(struct nemesis_context *context, void **state, struct buf
 #define GROWTH 2
 
 static bool start_grow(struct nemesis_context *context, void **state, struct buffer *value,
-                       struct error *error)
+                       struct error *)
 {
     struct members *members = members_new();
     struct host_list leaving = nemesis_members(context);
-    (void)error;
     nemesis_shuffle(context, &leaving);
     if (leaving.count > GROWTH) {
         leaving.count = GROWTH;
@@ -185,22 +182,16 @@ struct periodic {
 #define CALL_TIMEOUT_MS 1000
 #define REQUEST_TICKS   (1000 / NEMESIS_TICK_MS)
 
-static bool start_periodic(struct nemesis_context *context, void **state, struct buffer *value,
-                           struct error *error)
+static bool start_periodic(struct nemesis_context *, void **state, struct buffer *, struct error *)
 {
-    (void)context;
-    (void)value;
-    (void)error;
     *state = memory_zalloc(sizeof(struct periodic));
     return true;
 }
 
-static bool stop_periodic(struct nemesis_context *context, void *state, struct buffer *value,
-                          struct error *error)
+static bool stop_periodic(struct nemesis_context *, void *state, struct buffer *value,
+                          struct error *)
 {
     struct periodic *periodic = state;
-    (void)context;
-    (void)error;
     buffer_printf(value, "{:asked %u :taken %u}", periodic->requested, periodic->accepted);
     free(periodic);
     return true;

@@ -143,11 +143,10 @@ static struct host_list shuffled_members(struct nemesis_context *context)
 }
 
 static bool start_one(struct nemesis_context *context, void **state, struct buffer *value,
-                      struct error *error)
+                      struct error *)
 {
     struct host_list nodes = shuffled_members(context);
     struct sides sides = split(&nodes, 1);
-    (void)error;
     assign_client_sides(context, &sides);
     *state = cut_sides(context, &sides, true, value);
     return true;
@@ -156,24 +155,22 @@ static bool start_one(struct nemesis_context *context, void **state, struct buff
 /* Leaves the leader alone or in the largest minority. Only the latter exposes a quorum that is one
  * node too small. */
 static bool start_leader(struct nemesis_context *context, void **state, struct buffer *value,
-                         struct error *error)
+                         struct error *)
 {
     struct host_list nodes = nemesis_members_leader_first(context);
     uint32_t minority = (nodes.count - 1) / 2;
     bool keeps_followers = minority > 1 && (context->is_opening || nemesis_draw(context, 2) == 0);
     struct sides sides = split(&nodes, keeps_followers ? minority : 1);
-    (void)error;
     assign_client_sides(context, &sides);
     *state = cut_sides(context, &sides, true, value);
     return true;
 }
 
 static bool start_halves(struct nemesis_context *context, void **state, struct buffer *value,
-                         struct error *error)
+                         struct error *)
 {
     struct host_list nodes = shuffled_members(context);
     struct sides sides = split(&nodes, nodes.count / 2);
-    (void)error;
     assign_client_sides(context, &sides);
     *state = cut_sides(context, &sides, true, value);
     return true;
@@ -181,11 +178,10 @@ static bool start_halves(struct nemesis_context *context, void **state, struct b
 
 /* Splits the cluster in two, except for one bridge node that can reach both sides. */
 static bool start_bridge(struct nemesis_context *context, void **state, struct buffer *value,
-                         struct error *error)
+                         struct error *)
 {
     struct host_list nodes = shuffled_members(context);
     struct sides sides = split(&nodes, nodes.count / 2);
-    (void)error;
     sides.of_host[nodes.ids[nodes.count - 1]] = SIDE_BOTH;
     assign_client_sides(context, &sides);
     *state = cut_sides(context, &sides, true, value);
@@ -195,14 +191,13 @@ static bool start_bridge(struct nemesis_context *context, void **state, struct b
 /* Drops packets from one side to the other, but not in the reverse direction. Sometimes the leader
  * is on the smaller side, where it either cannot send or cannot receive. */
 static bool start_one_way(struct nemesis_context *context, void **state, struct buffer *value,
-                          struct error *error)
+                          struct error *)
 {
     struct host_list nodes = nemesis_draw(context, 2) == 0 ? nemesis_members_leader_first(context)
                                                            : shuffled_members(context);
     /* Side one gets from one node up to half of the nodes. */
     uint32_t side_one_count = 1 + (nodes.count > 2 ? nemesis_draw(context, nodes.count / 2) : 0);
     struct sides sides = split(&nodes, side_one_count);
-    (void)error;
     assign_client_sides(context, &sides);
     if (nemesis_draw(context, 2) == 0) {
         /* Swap the two sides, which reverses the direction of the cut. */
@@ -221,14 +216,13 @@ static bool start_one_way(struct nemesis_context *context, void **state, struct 
 /* Arranges the nodes in a ring, so that each node reaches a different majority. Three nodes form a
  * chain instead, whose ends cannot reach each other. */
 static bool start_ring(struct nemesis_context *context, void **state, struct buffer *value,
-                       struct error *error)
+                       struct error *)
 {
     struct host_list nodes = shuffled_members(context);
     struct partition *partition = partition_new(context);
     /* Each node reaches this many neighbours in each direction. Together with the node itself,
      * that is the smallest odd number of nodes that is a majority: 3 of 5, or 5 of 7. */
     uint32_t reach = (nodes.count / 2 + 1) / 2;
-    (void)error;
     /* In a ring this small every node would reach all others, so cut one link. */
     if (2 * reach + 1 >= nodes.count && nodes.count > 1) {
         cut_link(context, partition, nodes.ids[0], nodes.ids[1]);
@@ -248,11 +242,9 @@ static bool start_ring(struct nemesis_context *context, void **state, struct buf
     return true;
 }
 
-static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
-                 struct error *error)
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value, struct error *)
 {
     struct partition *partition = state;
-    (void)error;
     buffer_printf(value, "{:mended %u :packets %" PRIu64 "}", partition->count,
                   packets_cut(context, partition));
     heal_all(context, partition);
@@ -269,11 +261,10 @@ struct flapping {
 
 /* Heals the previous cuts. Then, with probability 2/3, cuts the links from one random node to
  * some of the others. Each such link is also cut in the reverse direction with probability 1/2. */
-static bool flap(struct nemesis_context *context, void *state, struct error *error)
+static bool flap(struct nemesis_context *context, void *state, struct error *)
 {
     struct flapping *flapping = state;
     struct host_list nodes = shuffled_members(context);
-    (void)error;
     heal_all(context, &flapping->partition);
     if (nodes.count > 1 && nemesis_draw(context, 3) != 0) {
         uint32_t links = 1 + nemesis_draw(context, nodes.count - 1);
@@ -299,10 +290,9 @@ static bool start_flapping(struct nemesis_context *context, void **state, struct
 }
 
 static bool stop_flapping(struct nemesis_context *context, void *state, struct buffer *value,
-                          struct error *error)
+                          struct error *)
 {
     struct flapping *flapping = state;
-    (void)error;
     buffer_printf(value, "{:flaps %u :packets %" PRIu64 "}", flapping->flaps,
                   packets_cut(context, &flapping->partition));
     heal_all(context, &flapping->partition);

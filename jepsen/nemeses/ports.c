@@ -10,9 +10,8 @@ struct block {
 };
 
 static bool start(struct nemesis_context *context, void **state, struct buffer *value,
-                  struct error *error)
+                  struct error *)
 {
-    (void)error;
     struct block *block = memory_zalloc(sizeof *block);
     *block = (struct block){nemesis_members_leader_first(context).ids[0],
                             network_count(context->network).blocked};
@@ -22,10 +21,8 @@ static bool start(struct nemesis_context *context, void **state, struct buffer *
     return true;
 }
 
-static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
-                 struct error *error)
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value, struct error *)
 {
-    (void)error;
     struct block *block = state;
     network_block_port(context->network, block->id, 0);
     buffer_printf(value, "{:packets %" PRIu64 "}",

@@ -194,12 +194,10 @@ static bool start_rolling(struct nemesis_context *context, void **state, struct 
     return restart_next_node(context, rolling, error);
 }
 
-static bool stop_rolling(struct nemesis_context *context, void *state, struct buffer *value,
-                         struct error *error)
+static bool stop_rolling(struct nemesis_context *, void *state, struct buffer *value,
+                         struct error *)
 {
     struct rolling *rolling = state;
-    (void)context;
-    (void)error;
     buffer_printf(value, "{:restarted %u}", rolling->restarted);
     free(rolling);
     return true;

@@ -100,11 +100,8 @@ bool directory_make(const char *store, const char *name, char path[PATH_MAX], st
            link_latest(root, target, error);
 }
 
-static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *where)
+static int remove_one(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)status;
-    (void)kind;
-    (void)where;
     return remove(path);
 }
 

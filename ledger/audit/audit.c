@@ -243,10 +243,8 @@ bool audit_is_id(struct bytes id)
 
 /* ---- other records ---- */
 
-static bool check_node(struct audit_run *run, struct bytes key, struct bytes value,
-                       struct error *error)
+static bool check_node(struct audit_run *run, struct bytes key, struct bytes value, struct error *)
 {
-    (void)error;
     struct error why;
     struct node_record node;
     if (key.len != 8 || !node_record_decode(value, &node, &why)) {
@@ -307,7 +305,7 @@ static bool check_item(struct audit_run *run, struct bytes key, struct bytes val
 
 /* Checks a row of the item search index. The row's key is a search term and a SKU. The item with
  * that SKU must exist, and its name or barcode must yield that term. */
-static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes value,
+static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes,
                            struct error *error)
 {
     struct error why;
@@ -317,7 +315,6 @@ static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes
     struct item_terms terms;
     struct bytes item_value;
     enum store_result result = STORE_ABSENT;
-    (void)value;
     if (item_index_key_read(key, &term, &sku)) {
         result = run->store.ops->get(run->store.store, LEDGER_KIND_ITEM, sku, &item_value, error);
     }
@@ -331,21 +328,14 @@ static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes
     return result != STORE_ERROR;
 }
 
-static bool count_disabled(struct audit_run *run, struct bytes key, struct bytes value,
-                           struct error *error)
+static bool count_disabled(struct audit_run *run, struct bytes, struct bytes, struct error *)
 {
-    (void)key;
-    (void)value;
-    (void)error;
     run->disabled_rows++;
     return true;
 }
 
-static bool count_expiry(struct audit_run *run, struct bytes key, struct bytes value,
-                         struct error *error)
+static bool count_expiry(struct audit_run *run, struct bytes, struct bytes value, struct error *)
 {
-    (void)key;
-    (void)error;
     audit_due_row_found(run, value);
     run->expiry_rows++;
     return true;

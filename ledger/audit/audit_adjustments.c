@@ -97,11 +97,8 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
 
 /* Counts an index row without checking it. audit_adjustment looks up the row of each adjustment,
  * so there are no stray rows if the numbers of rows and adjustments are equal. */
-bool audit_pending(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_pending(struct audit_run *run, struct bytes, struct bytes, struct error *)
 {
-    (void)key;
-    (void)value;
-    (void)error;
     run->pending_rows++;
     return true;
 }

@@ -71,12 +71,8 @@ bool audit_quotas(struct audit_run *run, struct bytes key, struct bytes value, s
 
 /* Counts a schedule row. audit_quota_sums compares the total with the number that the quota tables
  * require. */
-bool audit_quota_due(struct audit_run *run, struct bytes key, struct bytes value,
-                     struct error *error)
+bool audit_quota_due(struct audit_run *run, struct bytes, struct bytes, struct error *)
 {
-    (void)key;
-    (void)value;
-    (void)error;
     run->quota_due_rows++;
     return true;
 }
@@ -108,11 +104,10 @@ bool audit_purchase_counter(struct audit_run *run, struct bytes key, struct byte
     return audit_due_row(run, &row, "the purge row", BYTES_LITERAL("a purchase limit"), error);
 }
 
-bool audit_pool(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_pool(struct audit_run *run, struct bytes key, struct bytes value, struct error *)
 {
     struct pool_record pool;
     struct error why;
-    (void)error;
     if (!audit_is_id(key) || !pool_record_decode(value, &pool, &why)) {
         audit_violation(run, "a pool has an invalid key or record");
     }

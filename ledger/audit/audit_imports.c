@@ -54,12 +54,11 @@ bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, s
 /* Checks a warehouse's list of cutoffs. A cutoff records that an import was declared complete
  * (CompleteImport). That import may have been purged since, so the only check is that the list
  * decodes. cutoffs_record_decode returns the number of cutoffs, or 0 on failure. */
-bool audit_cutoffs(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_cutoffs(struct audit_run *run, struct bytes key, struct bytes value, struct error *)
 {
     struct cutoff cutoffs[LIMIT_CUTOFFS];
     struct error why;
     uint32_t warehouse;
-    (void)error;
     if (!ledger_key_read_warehouse(key, &warehouse)) {
         audit_violation(run, "invalid cutoff key (%zu bytes)", key.len);
     } else if (cutoffs_record_decode(value, cutoffs, &why) == 0) {

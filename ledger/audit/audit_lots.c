@@ -42,13 +42,12 @@ void audit_order_lots(struct audit_run *run, struct bytes id, const struct order
     }
 }
 
-bool audit_lot(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_lot(struct audit_run *run, struct bytes key, struct bytes value, struct error *)
 {
     struct lot_record record;
     struct bytes sku;
     struct bytes lot;
     struct error why;
-    (void)error;
     if (!ledger_key_read_lot(key, &sku, &lot) || !lot_record_decode(value, &record, &why) ||
         !lot_expiry_check(record.expires, record.expires_ms, &why)) {
         audit_violation(run, "a lot has an invalid key or record");
@@ -120,14 +119,11 @@ bool audit_lot_table(struct audit_run *run, struct bytes key, struct bytes value
                       "the lot schedule row", level.sku, error));
 }
 
-bool audit_empty_lot(struct audit_run *run, struct bytes key, struct bytes value,
-                     struct error *error)
+bool audit_empty_lot(struct audit_run *run, struct bytes, struct bytes value, struct error *)
 {
     struct lot_table table = {0};
     struct lot_balance balance;
     struct error why;
-    (void)key;
-    (void)error;
     bool is_valid = lot_table_decode(value, &table, &why);
     struct reader in = reader_of(table.balances);
     if (!is_valid || !lot_balance_next(&in, &balance) || balance.quantity != 0 ||
@@ -137,12 +133,10 @@ bool audit_empty_lot(struct audit_run *run, struct bytes key, struct bytes value
     return true;
 }
 
-bool audit_lot_due(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_lot_due(struct audit_run *run, struct bytes key, struct bytes, struct error *)
 {
     struct stock_key level;
     int64_t time_ms;
-    (void)value;
-    (void)error;
     if (!ledger_key_read_level_due(key, &time_ms, &level)) {
         audit_violation(run, "a lot schedule row has an invalid key");
     } else if (time_ms >= LOT_DUE_FIRST_TIME_MS) {

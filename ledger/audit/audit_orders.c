@@ -204,12 +204,8 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
 /* Counts backorder queue entries, and the TO_COVER rows that flag stock levels with both backorders
  * and free units. Each expected row is looked up when its order or stock level is checked. Only
  * stray rows remain to be detected, and they show as a total that is too high. */
-bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value,
-                     struct error *error)
+bool audit_backorder(struct audit_run *run, struct bytes, struct bytes, struct error *)
 {
-    (void)key;
-    (void)value;
-    (void)error;
     run->backorder_records++;
     return true;
 }
@@ -262,9 +258,8 @@ static void check_transfer_levels(struct audit_run *run, struct bytes id,
     }
 }
 
-bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, struct error *error)
+bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, struct error *)
 {
-    (void)error;
     struct error why;
     struct transfer_record transfer;
     if (!audit_is_id(id)) {
@@ -311,10 +306,8 @@ bool audit_closed_transfer(struct audit_run *run, struct bytes id, struct bytes 
     return audit_due_row(run, &row, "the purge row", id, error);
 }
 
-bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
-                    struct error *error)
+bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value, struct error *)
 {
-    (void)error;
     struct error why;
     int64_t quantity;
     if (!arrivals_record_decode(value, &quantity, &why)) {

@@ -35,9 +35,8 @@ static struct ledger_position add_changes(struct audit_run *run, struct bytes ch
     return change.at;
 }
 
-bool audit_changes(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_changes(struct audit_run *run, struct bytes key, struct bytes value, struct error *)
 {
-    (void)error;
     struct ledger_position at;
     struct ledger_position last = add_changes(run, value);
     audit_change_summary(run, value);
@@ -92,9 +91,8 @@ static void check_time_record(struct audit_run *run, struct bytes value)
     }
 }
 
-bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, struct error *)
 {
-    (void)error;
     struct error why;
     if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_CLOCK))) {
         run->has_clock = true;
@@ -384,9 +382,8 @@ static void check_last_dated(struct audit_run *run, const struct level_totals *t
     }
 }
 
-bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, struct error *)
 {
-    (void)error;
     struct error why;
     struct stock_key level;
     uint64_t index;

@@ -51,11 +51,8 @@ bool audit_user(struct audit_run *run, struct bytes key, struct bytes value, str
 
 /* Counts a token row, so that audit_user_sums can detect rows that belong to no user. The row's
  * contents need no check here, because check_token verifies each row that a user refers to. */
-bool audit_token(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+bool audit_token(struct audit_run *run, struct bytes, struct bytes, struct error *)
 {
-    (void)key;
-    (void)value;
-    (void)error;
     run->token_rows++;
     return true;
 }

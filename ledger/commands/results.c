@@ -67,10 +67,9 @@ static void add_order_lines(struct results *results, const struct ledger_line *l
     }
 }
 
-void results_add(void *context, uint32_t position, const struct ledger_result *result)
+void results_add(void *context, uint32_t, const struct ledger_result *result)
 {
     struct results *results = context;
-    (void)position;
     uint32_t lines = lines_to_keep(results, result);
     results->items =
         grow(results->items, &results->capacity, results->count + 1, sizeof *results->items);

@@ -107,10 +107,8 @@ bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
     return result != STORE_ERROR;
 }
 
-static bool find_any(void *found, struct bytes key, struct bytes value)
+static bool find_any(void *found, struct bytes, struct bytes)
 {
-    (void)key;
-    (void)value;
     *(bool *)found = true;
     return false;
 }

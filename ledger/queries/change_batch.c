@@ -61,14 +61,13 @@ static void select_from(struct selection *selection, const struct change *change
     }
 }
 
-static bool visit_record(void *context, struct bytes key, struct bytes value)
+static bool visit_record(void *context, struct bytes, struct bytes value)
 {
     struct selection *selection = context;
     struct change_batch *batch = selection->batch;
     struct change_reader reader = change_reader_of(value);
     struct change changes[LIMIT_CHANGES_PER_RECORD + 1];
     uint32_t count = 0;
-    (void)key;
     while (count <= LIMIT_CHANGES_PER_RECORD && ledger_read_change(&reader, &changes[count])) {
         if (ledger_position_is_before(changes[count].at, batch->at) == batch->newest_first) {
             count++;

@@ -203,9 +203,8 @@ bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct err
 
 /* Copies the first record of a scan. A copy is needed because the caller uses the store again while
  * it parses the record. */
-static bool copy_record(void *context, struct bytes key, struct bytes value)
+static bool copy_record(void *context, struct bytes, struct bytes value)
 {
-    (void)key;
     buffer_append_bytes(context, value);
     return false;
 }

@@ -61,14 +61,13 @@ struct closed_scan {
     bool is_damaged;
 };
 
-static bool visit_row(void *context, struct bytes key, struct bytes value)
+static bool visit_row(void *context, struct bytes key, struct bytes)
 {
     struct closed_scan *scan = context;
     struct closed_walk *walk = scan->walk;
     int64_t when_ms;
     enum ledger_kind kind;
     struct bytes id;
-    (void)value;
     if (!ledger_key_read_purge(key, &when_ms, &kind, &id)) {
         scan->is_damaged = true;
         return false;

@@ -57,11 +57,10 @@ struct sku_test {
     bool all;
 };
 
-static bool test_sku(void *context, struct bytes key, struct bytes value)
+static bool test_sku(void *context, struct bytes key, struct bytes)
 {
     struct sku_test *test = context;
     struct bytes sku;
-    (void)value;
     test->lines++;
     test->all = test->lines <= LIMIT_LINES && ledger_key_read_count_line(key, &sku) &&
                 test->accept(test->context, sku);
@@ -232,11 +231,10 @@ static bool add_sku(struct line_list *list, struct bytes sku)
     return !list->more;
 }
 
-static bool collect_line(void *context, struct bytes key, struct bytes value)
+static bool collect_line(void *context, struct bytes key, struct bytes)
 {
     struct line_list *list = context;
     struct bytes sku;
-    (void)value;
     if (!ledger_key_read_count_line(key, &sku)) {
         list->failed = true;
         return ledger_contradiction(list->error, "invalid SKU in a key");
@@ -263,12 +261,9 @@ static bool find_listed_skus(struct line_list *list)
     return ok && !list->failed;
 }
 
-static bool collect_level(void *context, struct stock_key level, struct bytes value,
-                          struct bytes cursor)
+static bool collect_level(void *context, struct stock_key level, struct bytes, struct bytes)
 {
     struct line_list *list = context;
-    (void)value;
-    (void)cursor;
     list->walk.visitor_work += LOOKUP_COST;
     return add_sku(list, level.sku);
 }

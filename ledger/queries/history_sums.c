@@ -54,14 +54,12 @@ static enum level_need select_level(void *context, const struct stock_record *st
     return ledger_history_may_match(sums->filter, stock) ? LEVEL_WITH_ROWS : LEVEL_OMITTED;
 }
 
-static enum walk_step sum_row(void *context, const struct walked_level *level,
-                              struct ledger_position at, struct bytes value)
+static enum walk_step sum_row(void *context, const struct walked_level *, struct ledger_position,
+                              struct bytes value)
 {
     struct sum_query *sums = context;
     const struct level_walk *levels = &sums->walk.levels;
     struct history_record row;
-    (void)level;
-    (void)at;
     if (!stored_history_decode(&levels->ledger->times, value, &row, levels->error)) {
         return WALK_FAIL;
     }

@@ -41,12 +41,11 @@ static bool test_level(struct extent *extent, struct bytes sku, uint32_t warehou
     return test->is_accepted;
 }
 
-static bool visit_imported(void *context, struct bytes key, struct bytes value)
+static bool visit_imported(void *context, struct bytes key, struct bytes)
 {
     struct extent *extent = context;
     struct stock_key level;
     int64_t tag;
-    (void)value;
     if (!ledger_key_read_imported(key, &tag, &level)) {
         ledger_inconsistent(extent->ledger, "an import has an invalid key");
         return false;
@@ -71,10 +70,9 @@ static bool test_adjustment(struct extent *extent, struct bytes value)
 /* Collects an adjustment's number from the PENDING index. Scanning this index is cheaper than
  * scanning the adjustment records, which also include superseded adjustments. Every adjustment of
  * an import is in the index. */
-static bool collect_adjustment_number(void *context, struct bytes key, struct bytes value)
+static bool collect_adjustment_number(void *context, struct bytes key, struct bytes)
 {
     uint64_t number = 0;
-    (void)value;
     (void)ledger_key_read_pending(key, &number);
     write_u64(context, number);
     return true;

@@ -44,10 +44,9 @@ struct search {
     uint32_t max_keys;
 };
 
-static bool collect_key(void *context, struct bytes key, struct bytes value)
+static bool collect_key(void *context, struct bytes key, struct bytes)
 {
     struct search *search = context;
-    (void)value;
     write_bytes16(&search->keys, key);
     return ++search->key_count < search->max_keys;
 }

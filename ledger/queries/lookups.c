@@ -224,9 +224,8 @@ struct stock_list {
 
 enum { WAREHOUSE_KEY_BYTES = 4 };
 
-static bool collect_key(void *context, struct bytes key, struct bytes value)
+static bool collect_key(void *context, struct bytes key, struct bytes)
 {
-    (void)value;
     buffer_append_bytes(context, key);
     return true;
 }
@@ -413,10 +412,9 @@ static bool list_adjustment_visit(void *context, struct bytes key, struct bytes 
                        make_cursor(&list->cursor, ADJUSTMENT_CURSOR, key));
 }
 
-static bool collect_pending_number(void *context, struct bytes key, struct bytes value)
+static bool collect_pending_number(void *context, struct bytes key, struct bytes)
 {
     uint64_t number = 0;
-    (void)value;
     (void)ledger_key_read_pending(key, &number);
     buffer_append(context, &number, sizeof number);
     return true;

@@ -128,10 +128,9 @@ struct expiry_rows {
     bool more; /* the batch is full, and more rows follow */
 };
 
-static bool visit_expiry(void *context, struct bytes key, struct bytes value)
+static bool visit_expiry(void *context, struct bytes key, struct bytes)
 {
     struct expiry_rows *rows = context;
-    (void)value;
     rows->more = rows->count == EXPIRY_ROWS;
     if (!rows->more) {
         write_bytes16(rows->keys, key);

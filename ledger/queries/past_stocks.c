@@ -37,13 +37,12 @@ static enum level_need take_current(void *context, const struct stock_record *cu
 }
 
 static enum walk_step take_first_later_row(void *context, const struct walked_level *level,
-                                           struct ledger_position at, struct bytes value)
+                                           struct ledger_position, struct bytes value)
 {
     struct past_query *past = context;
     const struct level_walk *levels = &past->walk.levels;
     struct ledger_past_stock *stock = &past->stocks[level - past->walk.batch];
     struct history_record row;
-    (void)at;
     if (!stored_history_decode_numbers(&levels->ledger->times, value, &row, levels->error)) {
         return WALK_FAIL;
     }

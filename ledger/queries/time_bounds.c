@@ -49,12 +49,9 @@ static bool on_history_row(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-static bool on_change(void *context, struct bytes sku, uint32_t warehouse,
-                      const struct history_record *row)
+static bool on_change(void *context, struct bytes, uint32_t, const struct history_record *row)
 {
     struct probe *probe = context;
-    (void)sku;
-    (void)warehouse;
     probe->found = true;
     probe->index = row->index;
     probe->time_ms = row->time_ms;

@@ -43,11 +43,10 @@ static bool may_continue(const struct search *search)
 
 /* ---- dates ---- */
 
-static bool add_date(void *context, struct bytes key, struct bytes value)
+static bool add_date(void *context, struct bytes, struct bytes value)
 {
     struct search *search = context;
     struct lot_record lot;
-    (void)key;
     if (!stored_lot_decode(&search->ledger->times, value, &lot, &search->ledger->error)) {
         return false;
     }

@@ -306,11 +306,10 @@ static void try_to_decide(struct inquiry *inquiry, int64_t known_ms, bool is_fin
     }
 }
 
-static bool visit_row(void *context, struct bytes key, struct bytes value)
+static bool visit_row(void *context, struct bytes, struct bytes value)
 {
     struct inquiry *inquiry = context;
     struct history_record row;
-    (void)key;
     if (!stored_history_decode(&inquiry->ledger->times, value, &row, &inquiry->ledger->error)) {
         return false;
     }

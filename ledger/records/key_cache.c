@@ -17,10 +17,9 @@ static void insert_at(struct key_cache *cache, uint32_t at, struct bytes key)
     buffer_append_bytes(&cache->keys[at], key);
 }
 
-static bool append_key(void *context, struct bytes key, struct bytes value)
+static bool append_key(void *context, struct bytes key, struct bytes)
 {
     struct key_cache *cache = context;
-    (void)value;
     insert_at(cache, cache->count, key);
     return true;
 }

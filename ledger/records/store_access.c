@@ -71,10 +71,8 @@ bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct byt
     return result != STORE_ERROR;
 }
 
-static bool find_any(void *context, struct bytes key, struct bytes value)
+static bool find_any(void *context, struct bytes, struct bytes)
 {
-    (void)key;
-    (void)value;
     *(bool *)context = true;
     return false;
 }
@@ -86,10 +84,9 @@ bool ledger_has_any(struct ledger *ledger, enum ledger_kind kind)
     return found;
 }
 
-static bool copy_key(void *context, struct bytes key, struct bytes value)
+static bool copy_key(void *context, struct bytes key, struct bytes)
 {
     struct ledger_key *found = context;
-    (void)value;
     if (key.len < sizeof found->data) {
         ledger_key_of(found, ledger_key_kind(found), key);
     }

@@ -58,12 +58,11 @@ static bool visit_up_to_posting(struct late_search *search, const struct history
     return found->earliest_ms != 0 && row->time_ms >= found->earliest_ms;
 }
 
-static bool visit_row(void *context, struct bytes key, struct bytes value)
+static bool visit_row(void *context, struct bytes, struct bytes value)
 {
     struct late_search *search = context;
     struct report_scan *scan = search->scan;
     struct history_record row;
-    (void)key;
     if (!report_scan_step(scan) ||
         !report_scan_check(scan,
                            stored_history_decode(&scan->ledger->times, value, &row, scan->error))) {

@@ -74,9 +74,8 @@ static enum scope_answer authorize_each_key(const struct scope_check *scope_chec
 /* ---- the rules ---- */
 
 /* The rule for reads that reveal nothing about stock levels. */
-static enum scope_answer authorize_none(const struct scope_check *scope_check)
+static enum scope_answer authorize_none(const struct scope_check *)
 {
-    (void)scope_check;
     return SCOPE_WITHIN;
 }
 

@@ -20,14 +20,10 @@ struct search {
     bool found;
 };
 
-static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
-                        const struct stock_record *stock, struct bytes cursor)
+static bool visit_stock(void *context, struct bytes, uint32_t, const struct stock_record *,
+                        struct bytes)
 {
     struct search *search = context;
-    (void)sku;
-    (void)stock;
-    (void)cursor;
-    (void)warehouse;
     search->found = true;
     return false;
 }

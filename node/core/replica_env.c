@@ -132,10 +132,9 @@ static enum replica_apply replica_apply(void *context, struct entry *entry, stru
 }
 
 /* Encodes the barrier: the entry without commands that a new leader appends first in its term. */
-static void replica_make_barrier(void *context, uint64_t term, struct buffer *out)
+static void replica_make_barrier(void *context, uint64_t, struct buffer *out)
 {
     struct core *core = context;
-    (void)term;
     /* facts.version is 0 if the state could not be opened. The barrier then carries version 1,
      * which is always valid. */
     unsigned version = core->applier.facts.version;
@@ -181,11 +180,10 @@ static void replica_read_failed(void *context, uint64_t round)
     reads_failed(core->reads, round);
 }
 
-static bool replica_describe_snapshot(void *context, uint64_t peer_id, uint64_t index,
+static bool replica_describe_snapshot(void *context, uint64_t, uint64_t index,
                                       struct hash128 *checkpoint)
 {
     struct core *core = context;
-    (void)peer_id;
     return snapshots_describe(core->snapshots, index, checkpoint);
 }
 

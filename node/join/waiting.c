@@ -252,10 +252,8 @@ static void handle_commit(void *context, struct rpc_call *call, struct bytes mes
     reply(waiting, call);
 }
 
-static void handle_other(void *context, struct rpc_call *call, struct bytes message)
+static void handle_other(void *, struct rpc_call *call, struct bytes)
 {
-    (void)context;
-    (void)message;
     rpc_call_fail(call, RPC_UNAVAILABLE, NOT_A_MEMBER);
 }
 

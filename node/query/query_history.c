@@ -245,9 +245,8 @@ static void pack_past_stock(struct query_run *run, struct bytes sku, uint32_t wa
 }
 
 static bool visit_key(void *context, struct bytes sku, uint32_t warehouse,
-                      const struct ledger_past_stock *stock, struct bytes cursor)
+                      const struct ledger_past_stock *stock, struct bytes)
 {
-    (void)cursor;
     pack_past_stock(context, sku, warehouse, stock);
     return true;
 }

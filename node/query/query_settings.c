@@ -12,7 +12,7 @@ static_assert((int)SETTING_DURATION == (int)HOLDFAST__V1__SETTING__KIND__DURATIO
                   (int)SETTING_SWITCH == (int)HOLDFAST__V1__SETTING__KIND__SWITCH,
               "the kinds must match the API's");
 
-bool query_run_get_settings(struct query_run *run, const void *decoded)
+bool query_run_get_settings(struct query_run *run, const void *)
 {
     Holdfast__V1__GetSettingsResponse response = HOLDFAST__V1__GET_SETTINGS_RESPONSE__INIT;
     Holdfast__V1__Setting settings[LEDGER_SETTING_COUNT];
@@ -20,7 +20,6 @@ bool query_run_get_settings(struct query_run *run, const void *decoded)
     Google__Protobuf__Timestamp changed_at;
     struct settings_record record;
     char actor[LIMIT_TEXT_BYTES + 1] = "";
-    (void)decoded;
     if (!ledger_get_settings(run->ledger, &record, run->error)) {
         return false;
     }

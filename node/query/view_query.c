@@ -93,10 +93,9 @@ static void ended(struct view_read *read)
     view_query_free(running, read->core);
 }
 
-static void cancelled(void *context, struct rpc_call *call)
+static void cancelled(void *context, struct rpc_call *)
 {
     struct view_query *running = context;
-    (void)call;
     running->is_cancelled = true;
     atomic_store(&running->read.stop, true);
 }

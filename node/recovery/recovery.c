@@ -59,17 +59,15 @@ struct recovery {
     struct ledger_timeline timeline;
 };
 
-static void warn(void *context, const char *what, const char *message_text)
+static void warn(void *, const char *what, const char *message_text)
 {
-    (void)context;
     log_warning(what, LOG_TEXT("message", message_text));
 }
 
-static bool open_state(void *context, const char *path, struct state_store *state, bool *is_foreign,
+static bool open_state(void *, const char *path, struct state_store *state, bool *is_foreign,
                        struct error *error)
 {
     const struct state_db_options options = {.path = path, .is_foreign = is_foreign, .warn = warn};
-    (void)context;
     struct state_db *db = state_db_open(&options, error);
     if (db != NULL) {
         *state = state_db_interface(db);
@@ -325,9 +323,8 @@ static bool recover(struct recovery *recovery, struct error *error)
            close_state(recovery, error) && write_manifest(recovery, error);
 }
 
-static int64_t wall_ms(void *context)
+static int64_t wall_ms(void *)
 {
-    (void)context;
     return build_wall_ms();
 }
 

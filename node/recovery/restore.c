@@ -120,9 +120,8 @@ static bool copy_files(struct restore *restore, struct error *error)
     return copied;
 }
 
-static void warn(void *context, const char *event, const char *message)
+static void warn(void *, const char *event, const char *message)
 {
-    (void)context;
     log_warning(event, LOG_TEXT("message", message));
 }
 

@@ -13,9 +13,8 @@
 
 static atomic_bool is_interrupted;
 
-static void on_signal(int number)
+static void on_signal(int)
 {
-    (void)number;
     is_interrupted = true;
 }
 

@@ -64,9 +64,8 @@ static bool open_backup(struct restore_source *source, const struct node_options
                      path, source->highest_index);
 }
 
-static void report_retry(void *context, const char *failure)
+static void report_retry(void *, const char *failure)
 {
-    (void)context;
     log_warning("restore", LOG_TEXT("message", failure),
                 LOG_TEXT("next", "the request is retried"));
 }

@@ -42,11 +42,10 @@ static void append_grants(struct buffer *line, const struct ledger_grants *grant
     buffer_printf(line, "%s", count == 0 ? "no roles" : "");
 }
 
-static bool list_user(void *context, const struct user_record *user, struct bytes cursor)
+static bool list_user(void *context, const struct user_record *user, struct bytes)
 {
     struct restored_users *users = context;
     struct buffer *line = &users->lines;
-    (void)cursor;
     buffer_printf(line, "user            %.*s: ", (int)user->name.len,
                   (const char *)user->name.data);
     append_grants(line, &user->grants);

@@ -287,21 +287,17 @@ static bool scan_batch_field(void *context, struct message_reading *reading,
 /* Decodes the member of Command's oneof. If there are several, the last one wins, as in
  * protobuf. */
 static bool decode_oneof_member(void *context, struct message_reading *reading,
-                                const ProtobufCFieldDescriptor *field, uint64_t value,
-                                struct bytes part)
+                                const ProtobufCFieldDescriptor *field, uint64_t, struct bytes part)
 {
-    (void)value;
     return decode(context, reading, field->id, part);
 }
 
 static bool admit_batch_command(void *context, struct message_reading *reading,
-                                const ProtobufCFieldDescriptor *field, uint64_t value,
-                                struct bytes part)
+                                const ProtobufCFieldDescriptor *field, uint64_t, struct bytes part)
 {
     struct batch *batch = context;
     struct error *error = reading->error;
     unsigned at = batch->admitted->command_count;
-    (void)value;
     if (strcmp(field->name, "commands") != 0) {
         return true;
     }

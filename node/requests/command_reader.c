@@ -115,12 +115,11 @@ struct decoding {
  * `part` holds the bytes of a string or a nested message. The case labels are the field numbers in
  * ledger.proto.
  */
-static bool read_line_field(void *context, struct message_reading *reading,
+static bool read_line_field(void *context, struct message_reading *,
                             const ProtobufCFieldDescriptor *field, uint64_t value,
                             struct bytes part)
 {
     struct ledger_line *line = context;
-    (void)reading;
     switch (field->id) {
     case 1:
         line->sku = part;
@@ -157,13 +156,10 @@ struct time_value {
     int32_t nanos;
 };
 
-static bool read_time_field(void *context, struct message_reading *reading,
-                            const ProtobufCFieldDescriptor *field, uint64_t value,
-                            struct bytes part)
+static bool read_time_field(void *context, struct message_reading *,
+                            const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes)
 {
     struct time_value *time_value = context;
-    (void)reading;
-    (void)part;
     if (field->id == 1) {
         time_value->seconds = (int64_t)value;
     } else {
@@ -194,12 +190,11 @@ static bool add_source(struct ledger_sources *sources, uint32_t warehouse, struc
     return true;
 }
 
-static bool read_grant_field(void *context, struct message_reading *reading,
+static bool read_grant_field(void *context, struct message_reading *,
                              const ProtobufCFieldDescriptor *field, uint64_t value,
                              struct bytes part)
 {
     struct ledger_grant *grant = context;
-    (void)reading;
     switch (field->id) {
     case 1:
         grant->role = (enum ledger_role)value;
@@ -237,12 +232,11 @@ static bool read_grant(struct decoding *decoding, struct message_reading *readin
     return true;
 }
 
-static bool read_limit_field(void *context, struct message_reading *reading,
+static bool read_limit_field(void *context, struct message_reading *,
                              const ProtobufCFieldDescriptor *field, uint64_t value,
                              struct bytes part)
 {
     struct ledger_limit *limit = context;
-    (void)reading;
     switch (field->id) {
     case 1:
         limit->method = part;

@@ -22,10 +22,8 @@ static void *allocate(void *context, size_t size)
     return arena_alloc(context, size);
 }
 
-static void release(void *context, void *memory)
+static void release(void *, void *)
 {
-    (void)context;
-    (void)memory;
 }
 
 static struct arena_chunk *chunk_new(struct arena_chunk *older, size_t size)

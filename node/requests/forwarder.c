@@ -243,9 +243,8 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
     free(forwarded);
 }
 
-static void on_cancelled(void *context, struct rpc_call *call)
+static void on_cancelled(void *context, struct rpc_call *)
 {
-    (void)call;
     struct forwarded *forwarded = context;
     rpc_client_cancel(forwarded->request);
 }

@@ -218,11 +218,10 @@ static void deferred_command_free(struct deferred_command *deferred)
     free(deferred);
 }
 
-static bool deferred_resume(struct state_read *read, struct error *error)
+static bool deferred_resume(struct state_read *read, struct error *)
 {
     struct deferred_command *deferred = (struct deferred_command *)read;
     const struct core *core = deferred->requests->core;
-    (void)error;
     rpc_call_set_cancelled(deferred->call, NULL, NULL);
     /* Reject the command if the node lost and regained the leadership while it waited. */
     if (core_leads(core) && !core_is_caught_up_leader(core)) {

@@ -28,9 +28,8 @@ void requests_reply(struct rpc_call *call, const ProtobufCMessage *response)
     rpc_call_reply_take(call, &out);
 }
 
-static void set_flag(void *flag, struct rpc_call *call)
+static void set_flag(void *flag, struct rpc_call *)
 {
-    (void)call;
     *(bool *)flag = true;
 }
 

@@ -104,12 +104,11 @@ static void on_failed(struct state_read *read, enum read_failure failure)
 
 /* The first attempt shared its allowance with other calls, so the call gets one of its own before
  * it goes to the pool. */
-static bool on_ready(struct state_read *read, struct error *error)
+static bool on_ready(struct state_read *read, struct error *)
 {
     struct slow_check *check = (struct slow_check *)read;
     const struct core *core = check->requests->core;
     struct state_attempt attempt = {0};
-    (void)error;
     rpc_call_set_cancelled(check->call, NULL, NULL);
     if (core_leads(core) && !core_is_caught_up_leader(core)) { /* it was elected again meanwhile */
         on_failed(read, READ_UNANSWERED);

@@ -104,11 +104,10 @@ static void on_checkpoint_done(struct backup_wait *wait)
     free(begin);
 }
 
-static bool on_read_ready(struct state_read *read, struct error *error)
+static bool on_read_ready(struct state_read *read, struct error *)
 {
     struct backup_call *begin = (struct backup_call *)read;
     struct error why = {0};
-    (void)error;
     begin->wait.ended = on_checkpoint_done;
     if (!backups_begin(core_backups(begin->service->requests->core), &begin->wait, &why)) {
         refuse(begin->call, &why);

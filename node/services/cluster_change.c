@@ -184,10 +184,9 @@ static bool is_in_effect(const struct cluster_change *change)
            members_match(peers, &change->requested);
 }
 
-static bool on_confirmed(struct state_read *read, struct error *error)
+static bool on_confirmed(struct state_read *read, struct error *)
 {
     struct cluster_change *change = (struct cluster_change *)read;
-    (void)error;
     if (!is_in_effect(change)) {
         end_failed(
             change, RPC_UNAVAILABLE,
@@ -241,10 +240,9 @@ static void unlink_change(struct cluster_change *change)
 }
 
 /* Ends a cancelled call. The change itself continues. */
-static void on_waiting_cancelled(void *context, struct rpc_call *call)
+static void on_waiting_cancelled(void *context, struct rpc_call *)
 {
     struct cluster_change *change = context;
-    (void)call;
     unlink_change(change);
     end_failed(change, RPC_CANCELLED, "cancelled; the change may still take effect");
 }

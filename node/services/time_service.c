@@ -43,12 +43,11 @@ static void on_applied(struct proposal *proposal)
     free(confirm);
 }
 
-static void on_failed(struct proposal *proposal, enum proposal_failure failure)
+static void on_failed(struct proposal *proposal, enum proposal_failure)
 {
     struct confirm_call *confirm = (struct confirm_call *)proposal;
     /* The outcome is unknown after any failure. Even if this proposal was never submitted, another
      * entry may have carried the new time. */
-    (void)failure;
     rpc_call_fail(confirm->call, RPC_UNKNOWN, "leadership was lost after the confirmation");
     free(confirm);
 }

@@ -58,17 +58,14 @@ struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call 
     return trace;
 }
 
-void call_trace_returned(void *context, void *trace)
+void call_trace_returned(void *, void *)
 {
-    (void)context;
-    (void)trace;
     log_set_trace(NULL);
 }
 
-void call_trace_answered(void *context, void *trace_data, const struct rpc_call_outcome *outcome)
+void call_trace_answered(void *, void *trace_data, const struct rpc_call_outcome *outcome)
 {
     struct call_trace *trace = trace_data;
-    (void)context;
     trace->status = outcome->status;
     if (outcome->status != RPC_CANCELLED && outcome->status != RPC_DEADLINE_EXCEEDED) {
         /* The client is still waiting, so a reply will be sent. */
@@ -93,10 +90,9 @@ void call_trace_discard_commands(struct call_trace *trace)
     trace->command_count = 0;
 }
 
-void call_trace_end(void *context, void *trace_data)
+void call_trace_end(void *, void *trace_data)
 {
     struct call_trace *trace = trace_data;
-    (void)context;
     call_trace_export(trace);
     call_trace_discard_commands(trace);
     trace->traces->count--;

@@ -83,26 +83,23 @@ static void write_raft(const struct metrics *metrics, const struct replica_statu
 
 /* Each of these getters returns false if the value is not known for the member. */
 
-static bool get_voter(const struct replica_status *status, const Holdfast__V1__Member *member,
+static bool get_voter(const struct replica_status *, const Holdfast__V1__Member *member,
                       int64_t *value)
 {
-    (void)status;
     *value = member->role == HOLDFAST__V1__MEMBER__ROLE__VOTER;
     return true;
 }
 
-static bool get_connected(const struct replica_status *status, const Holdfast__V1__Member *member,
+static bool get_connected(const struct replica_status *, const Holdfast__V1__Member *member,
                           int64_t *value)
 {
-    (void)status;
     *value = member->connected;
     return true;
 }
 
-static bool get_clock_offset(const struct replica_status *status,
-                             const Holdfast__V1__Member *member, int64_t *value)
+static bool get_clock_offset(const struct replica_status *, const Holdfast__V1__Member *member,
+                             int64_t *value)
 {
-    (void)status;
     *value = member->clock_offset_ms;
     return member->clock_case == HOLDFAST__V1__MEMBER__CLOCK_CLOCK_OFFSET_MS;
 }

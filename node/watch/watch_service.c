@@ -33,10 +33,9 @@
 
 /* ---- stream callbacks ---- */
 
-static void on_stream_writable(void *context, struct rpc_call *call)
+static void on_stream_writable(void *context, struct rpc_call *)
 {
     struct watch *watch = context;
-    (void)call;
     watch_move_to(watch, &watch->watches->reading);
 }
 
@@ -190,12 +189,11 @@ static bool is_authorized(struct requests *requests, struct rpc_call *call,
                                  &holdfast__v1__watch_request__descriptor, request);
 }
 
-static bool on_read_ready(struct state_read *read, struct error *error)
+static bool on_read_ready(struct state_read *read, struct error *)
 {
     struct watch *watch = (struct watch *)read;
     struct watches *watches = watch->watches;
     struct ledger_position oldest = ledger_oldest_change(core_ledger(watch->requests->core));
-    (void)error;
     if (!is_authorized(watch->requests, watch->call, watch->request) ||
         refuse_if_version_1(watch->requests, watch->call) || refuse_if_unindexed(watch) ||
         !set_start_position(watch, &oldest) ||

@@ -108,9 +108,8 @@ static void set_capacity(struct buffer *buffer, size_t capacity)
     buffer->capacity = capacity;
 }
 
-static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
+static void on_allocate(uv_handle_t *handle, size_t, uv_buf_t *out)
 {
-    (void)suggested;
     struct connection *connection = handle->data;
     struct buffer *received = &connection->received;
     if (connection->tls != NULL) {

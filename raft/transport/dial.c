@@ -122,10 +122,8 @@ static void try_next_address(struct peer *peer, const char *reason)
     }
 }
 
-static void dialled_on_end(struct connection *connection, enum connection_end how,
-                           const char *reason)
+static void dialled_on_end(struct connection *connection, enum connection_end, const char *reason)
 {
-    (void)how;
     struct peer *peer = connection->owner;
     enum dial_state state = peer->state;
     peer->outgoing = NULL;

@@ -255,9 +255,8 @@ static void on_wire_done(struct wire *wire, int status)
 
 /* ---- receiving ---- */
 
-static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
+static void on_alloc(uv_handle_t *handle, size_t, uv_buf_t *out)
 {
-    (void)suggested;
     struct client_connection *connection = handle->data;
     *out =
         uv_buf_init(connection->host->read_buffer, (unsigned)connection->host->read_buffer_bytes);

@@ -102,13 +102,12 @@ static void append_head(struct buffer *out, const struct answer_fields *head)
     }
 }
 
-void http1_server_answer(struct server_session *base, int32_t stream_id,
-                         const struct answer_fields *head, bool has_body)
+void http1_server_answer(struct server_session *base, int32_t, const struct answer_fields *head,
+                         bool has_body)
 {
     struct http1_server_session *session = http1_server_of(base);
     bool is_stream = has_body && session->call->stream != NULL;
     bool keeps_receiving = session->call != NULL && session->call->intake != NULL;
-    (void)stream_id;
     assert(!base->disconnected && session->answer == HTTP1_NO_ANSWER);
     if (!has_body) {
         session->answer = HTTP1_HEAD_ONLY;
@@ -159,15 +158,13 @@ void http1_server_send_continue(struct http1_server_session *session)
     session->base.wake(session->base.owner);
 }
 
-void http1_server_resume(struct server_session *session, struct rpc_call *call)
+void http1_server_resume(struct server_session *session, struct rpc_call *)
 {
-    (void)call;
     session->wake(session->owner);
 }
 
-void http1_server_abort_response(struct server_session *session, int32_t stream_id)
+void http1_server_abort_response(struct server_session *session, int32_t)
 {
-    (void)stream_id;
     server_session_fail(session, "is not reading the stream that it requested");
 }
 

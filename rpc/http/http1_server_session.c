@@ -85,10 +85,9 @@ static int on_message_begin(llhttp_t *parser)
 }
 
 /* Counts bytes of the URL, a header or a chunk extension against the header size limit. */
-static int on_head_bytes(llhttp_t *parser, const char *at, size_t len)
+static int on_head_bytes(llhttp_t *parser, const char *, size_t len)
 {
     struct http1_server_session *session = session_of(parser);
-    (void)at;
     session->head_bytes += len;
     return session->head_bytes <= session->base.registry->limits.header_bytes
                ? 0
@@ -428,14 +427,12 @@ static void begin_shutdown(struct server_session *base)
 }
 
 /* Does nothing, because an HTTP/1.1 shutdown has no second step. */
-static void finish_shutdown(struct server_session *base)
+static void finish_shutdown(struct server_session *)
 {
-    (void)base;
 }
 
-static void assign(struct server_session *base, int32_t stream_id, struct rpc_call *call)
+static void assign(struct server_session *base, int32_t, struct rpc_call *call)
 {
-    (void)stream_id;
     http1_server_of(base)->call = call;
 }
 
@@ -449,10 +446,8 @@ static void free_session(struct server_session *base)
 }
 
 /* HTTP/1.1 has no flow-control windows, so this only resumes reading if it was paused. */
-static void consumed(struct server_session *base, int32_t stream_id, size_t bytes)
+static void consumed(struct server_session *base, int32_t, size_t)
 {
-    (void)stream_id;
-    (void)bytes;
     if (base->is_full) {
         base->has_input = true;
         base->wake(base->owner);

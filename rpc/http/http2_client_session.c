@@ -89,10 +89,8 @@ static enum rpc_status status_of_reset(uint32_t code)
 /* ---- sending ---- */
 
 static ssize_t read_message(nghttp2_session *h2, int32_t stream_id, uint8_t *out, size_t length,
-                            uint32_t *flags, nghttp2_data_source *source, void *user_data)
+                            uint32_t *flags, nghttp2_data_source *, void *)
 {
-    (void)source;
-    (void)user_data;
     /* Look the request up by stream id. A pointer in `source` could refer to a freed request. */
     struct rpc_request *request = nghttp2_session_get_stream_user_data(h2, stream_id);
     if (request == NULL) {
@@ -194,9 +192,8 @@ static long parse_number(struct bytes text, size_t digits)
 /* Resets has_server_mark at the start of each header block. The RPC_SERVER_MARK header shows that a
  * status comes from the server and not from a proxy. A proxy may forward the server's headers and
  * then generate its own trailers, so the mark applies only to a status in the same block. */
-static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, void *)
 {
-    (void)user_data;
     struct rpc_request *request = request_of_stream(h2, frame->hd.stream_id);
     if (request != NULL) {
         request->has_server_mark = false;
@@ -227,11 +224,8 @@ static void store_header(struct rpc_request *request, struct bytes name, struct 
 }
 
 static int on_header(nghttp2_session *h2, const nghttp2_frame *frame, const uint8_t *name,
-                     size_t name_len, const uint8_t *value, size_t value_len, uint8_t flags,
-                     void *user_data)
+                     size_t name_len, const uint8_t *value, size_t value_len, uint8_t, void *)
 {
-    (void)flags;
-    (void)user_data;
     struct rpc_request *request = request_of_stream(h2, frame->hd.stream_id);
     if (request != NULL) {
         store_header(request, bytes_of(name, name_len), bytes_of(value, value_len));
@@ -289,10 +283,9 @@ void http2_client_session_consume(struct rpc_request *request, size_t bytes)
     session->events.wake(session->events.owner);
 }
 
-static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream_id,
-                              const uint8_t *data, size_t len, void *user_data)
+static int on_data_chunk_recv(nghttp2_session *h2, uint8_t, int32_t stream_id, const uint8_t *data,
+                              size_t len, void *user_data)
 {
-    (void)flags;
     struct http2_client_session *session = user_data;
     if (session->disconnected) {
         return NGHTTP2_ERR_CALLBACK_FAILURE;
@@ -402,10 +395,9 @@ static int on_stream_close(nghttp2_session *h2, int32_t stream_id, uint32_t erro
     return 0;
 }
 
-static int on_frame_not_send(nghttp2_session *h2, const nghttp2_frame *frame, int code,
+static int on_frame_not_send(nghttp2_session *, const nghttp2_frame *frame, int code,
                              void *user_data)
 {
-    (void)h2;
     struct http2_client_session *session = user_data;
     /* A cancelled request has already ended. */
     if (frame->hd.type != NGHTTP2_HEADERS || code == NGHTTP2_ERR_CANCEL) {

@@ -11,28 +11,24 @@
 /* The allowance for frames that arrive after their stream was reset. A short reply has three. */
 #define LATE_FRAMES_PER_RESET UINT64_C(4)
 
-static void *http2_malloc(size_t size, void *user_data)
+static void *http2_malloc(size_t size, void *)
 {
-    (void)user_data;
     return memory_alloc(size);
 }
 
-static void http2_free(void *memory, void *user_data)
+static void http2_free(void *memory, void *)
 {
-    (void)user_data;
     free(memory);
 }
 
-static void *http2_calloc(size_t count, size_t size, void *user_data)
+static void *http2_calloc(size_t count, size_t size, void *)
 {
-    (void)user_data;
     assert(size == 0 || count <= SIZE_MAX / size);
     return memory_zalloc(count * size);
 }
 
-static void *http2_realloc(void *memory, size_t size, void *user_data)
+static void *http2_realloc(void *memory, size_t size, void *)
 {
-    (void)user_data;
     return memory_realloc(memory, size);
 }
 

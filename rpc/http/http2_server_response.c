@@ -63,10 +63,8 @@ static void fill(struct field_list *out, const struct answer_fields *from)
 /* ---- responses ---- */
 
 static ssize_t read_answer(nghttp2_session *h2, int32_t stream_id, uint8_t *out, size_t length,
-                           uint32_t *flags, nghttp2_data_source *source, void *user_data)
+                           uint32_t *flags, nghttp2_data_source *, void *)
 {
-    (void)source;
-    (void)user_data;
     /* Look the call up by stream id. A pointer in `source` could refer to a freed call. */
     struct rpc_call *call = nghttp2_session_get_stream_user_data(h2, stream_id);
     if (call == NULL) {
@@ -141,12 +139,9 @@ void http2_server_abort_response(struct server_session *session, int32_t stream_
 /* ---- responses without a call ---- */
 
 /* Supplies a static string as the body. source->ptr points to its unsent part. */
-static ssize_t read_literal(nghttp2_session *h2, int32_t stream_id, uint8_t *out, size_t length,
-                            uint32_t *flags, nghttp2_data_source *source, void *user_data)
+static ssize_t read_literal(nghttp2_session *, int32_t, uint8_t *out, size_t length,
+                            uint32_t *flags, nghttp2_data_source *source, void *)
 {
-    (void)h2;
-    (void)stream_id;
-    (void)user_data;
     size_t left = strlen(source->ptr);
     size_t part = left < length ? left : length;
     memcpy(out, source->ptr, part);

@@ -42,9 +42,8 @@ static struct rpc_call *call_of_stream(const struct http2_server_session *sessio
                : nghttp2_session_get_stream_user_data(session->h2, stream_id);
 }
 
-static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+static int on_begin_headers(nghttp2_session *, const nghttp2_frame *frame, void *user_data)
 {
-    (void)h2;
     struct http2_server_session *session = user_data;
     if (session->base.disconnected) {
         return NGHTTP2_ERR_CALLBACK_FAILURE;
@@ -59,13 +58,9 @@ static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, voi
 
 /* Passes a header to its call. If no call could be created because of the server's limits, notes
  * only the two headers that decide the format of the refusal. */
-static int on_header(nghttp2_session *h2, const nghttp2_frame *frame, const uint8_t *name,
-                     size_t name_len, const uint8_t *value, size_t value_len, uint8_t flags,
-                     void *user_data)
+static int on_header(nghttp2_session *, const nghttp2_frame *, const uint8_t *name, size_t name_len,
+                     const uint8_t *value, size_t value_len, uint8_t, void *user_data)
 {
-    (void)h2;
-    (void)frame;
-    (void)flags;
     struct http2_server_session *session = user_data;
     if (session->latest != NULL) {
         call_take_header(session->latest, bytes_of(name, name_len), bytes_of(value, value_len));
@@ -77,10 +72,9 @@ static int on_header(nghttp2_session *h2, const nghttp2_frame *frame, const uint
     return 0;
 }
 
-static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream_id,
-                              const uint8_t *data, size_t len, void *user_data)
+static int on_data_chunk_recv(nghttp2_session *h2, uint8_t, int32_t stream_id, const uint8_t *data,
+                              size_t len, void *user_data)
 {
-    (void)flags;
     struct http2_server_session *session = user_data;
     if (session->base.disconnected) {
         return NGHTTP2_ERR_CALLBACK_FAILURE;
@@ -114,9 +108,8 @@ static void on_request_headers(struct http2_server_session *session, int32_t str
     }
 }
 
-static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+static int on_frame_recv(nghttp2_session *, const nghttp2_frame *frame, void *user_data)
 {
-    (void)h2;
     struct http2_server_session *session = user_data;
     if (session->base.disconnected) {
         return NGHTTP2_ERR_CALLBACK_FAILURE;
@@ -176,11 +169,8 @@ static int on_frame_send(nghttp2_session *h2, const nghttp2_frame *frame, void *
     return 0;
 }
 
-static int on_stream_close(nghttp2_session *h2, int32_t stream_id, uint32_t error_code,
-                           void *user_data)
+static int on_stream_close(nghttp2_session *, int32_t stream_id, uint32_t, void *user_data)
 {
-    (void)h2;
-    (void)error_code;
     struct rpc_call *call = call_of_stream(user_data, stream_id);
     if (call != NULL) {
         call_abandon(call);
@@ -188,10 +178,8 @@ static int on_stream_close(nghttp2_session *h2, int32_t stream_id, uint32_t erro
     return 0;
 }
 
-static int on_error(nghttp2_session *h2, int code, const char *text, size_t len, void *user_data)
+static int on_error(nghttp2_session *, int, const char *text, size_t len, void *user_data)
 {
-    (void)h2;
-    (void)code;
     struct http2_server_session *session = user_data;
     snprintf(session->base.protocol_error, sizeof session->base.protocol_error, "%.*s", (int)len,
              text);
@@ -199,9 +187,8 @@ static int on_error(nghttp2_session *h2, int code, const char *text, size_t len,
 }
 
 /* Records a protocol error when nghttp2 is about to send a GOAWAY with an error code. */
-static int before_frame_send(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+static int before_frame_send(nghttp2_session *, const nghttp2_frame *frame, void *user_data)
 {
-    (void)h2;
     struct http2_server_session *session = user_data;
     if (frame->hd.type == NGHTTP2_GOAWAY && frame->goaway.error_code != NGHTTP2_NO_ERROR) {
         session->base.has_protocol_error = true;

@@ -80,19 +80,16 @@ static void begin(const struct rpc_call *call, struct answer_fields *head)
     begin_head(head, &call->reply_headers);
 }
 
-static enum call_step encode_reply(struct rpc_call *call, struct error *error)
+static enum call_step encode_reply(struct rpc_call *call, struct error *)
 {
-    (void)error;
     grpc_prefix_write(call->prefix, call->reply.len);
     call->prefix_bytes = GRPC_PREFIX_BYTES;
     return CALL_STEP_DONE;
 }
 
-static bool append(const struct rpc_call *call, struct buffer *out, struct bytes message,
-                   struct error *error)
+static bool append(const struct rpc_call *, struct buffer *out, struct bytes message,
+                   struct error *)
 {
-    (void)call;
-    (void)error;
     uint8_t *at = buffer_reserve(out, GRPC_PREFIX_BYTES + message.len);
     grpc_prefix_write(at, message.len);
     if (message.len != 0) {
@@ -166,10 +163,9 @@ static void send_trailers(const struct rpc_call *call)
     buffer_free(&details);
 }
 
-static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
-                 const char *status_message, const struct header_list *metadata)
+static void fail(struct rpc_call *call, enum rpc_status status, int, const char *status_message,
+                 const struct header_list *metadata)
 {
-    (void)http_status;
     struct server_session *session = call->session;
     struct answer_fields head;
     struct buffer storage = {0};

@@ -99,9 +99,8 @@ static void notify(struct health_watcher *watcher)
     }
 }
 
-static void on_ready(void *context, struct rpc_call *call)
+static void on_ready(void *context, struct rpc_call *)
 {
-    (void)call;
     notify(context);
 }
 

@@ -314,9 +314,8 @@ static void on_wire_done(struct wire *wire, int status)
 
 /* ---- receiving ---- */
 
-static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
+static void on_alloc(uv_handle_t *handle, size_t, uv_buf_t *out)
 {
-    (void)suggested;
     struct server_connection *connection = handle->data;
     struct server_shared *shared = connection->shared;
     if (!may_read(connection)) {

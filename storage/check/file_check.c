@@ -22,9 +22,8 @@ typedef bool (*format_check)(struct direct_file *file, struct file_check *check,
 
 /* Checks the node's own manifest, which holds two copies (slots) of one record. For RocksDB's
  * unrelated MANIFEST file, see run_state_manifest_check. */
-static bool check_manifest(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
+static bool check_manifest(struct direct_file *file, struct file_check *check, uint64_t)
 {
-    (void)max_bytes;
     for (size_t i = 0; i < 2; i++) {
         struct bytes slot;
         if (!direct_file_read(file, i * MANIFEST_SLOT_BYTES, MANIFEST_SLOT_BYTES, &slot)) {

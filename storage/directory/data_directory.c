@@ -584,10 +584,9 @@ bool data_directory_repair_manifest(struct data_directory *directory, uint64_t d
     return repaired;
 }
 
-static bool count_name(void *context, const char *name)
+static bool count_name(void *context, const char *)
 {
     size_t *count = context;
-    (void)name;
     (*count)++;
     return true;
 }

@@ -121,15 +121,13 @@ static unsigned char keep_record(void *context, int level, const char *key, size
     return 0; /* keep the record */
 }
 
-static const char *filter_name(void *context)
+static const char *filter_name(void *)
 {
-    (void)context;
     return "holdfast.rests";
 }
 
-static void nothing_to_free(void *context)
+static void nothing_to_free(void *)
 {
-    (void)context;
 }
 
 /* ---- suggested compactions ---- */

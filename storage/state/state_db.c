@@ -429,10 +429,9 @@ static enum store_result db_get(void *store, enum ledger_kind kind, struct bytes
 }
 
 static bool db_put(void *store, enum ledger_kind kind, struct bytes key, struct bytes value,
-                   struct error *error)
+                   struct error *)
 {
     struct state_db *db = store;
-    (void)error;
     assert((uint8_t)kind != APPLIED_INDEX_KIND);
     const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
     overlay_put(db->pending, &hashed, value);
@@ -442,10 +441,9 @@ static bool db_put(void *store, enum ledger_kind kind, struct bytes key, struct 
     return true;
 }
 
-static bool db_remove(void *store, enum ledger_kind kind, struct bytes key, struct error *error)
+static bool db_remove(void *store, enum ledger_kind kind, struct bytes key, struct error *)
 {
     struct state_db *db = store;
-    (void)error;
     assert((uint8_t)kind != APPLIED_INDEX_KIND);
     const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
     overlay_remove(db->pending, &hashed);

@@ -76,13 +76,9 @@ static enum store_result view_get(void *store, enum ledger_kind kind, struct byt
     return state_reader_get(&view->reader, (uint8_t)kind, key, value, error);
 }
 
-static bool view_put(void *store, enum ledger_kind kind, struct bytes key, struct bytes value,
-                     struct error *error)
+static bool view_put(void *store, enum ledger_kind, struct bytes, struct bytes, struct error *error)
 {
     const struct state_db_view *view = store;
-    (void)kind;
-    (void)key;
-    (void)value;
     return error_set(error, "a view of the state database %s is read-only", view->source.path);
 }
 

@@ -99,12 +99,11 @@ static int take_queued(struct buffer *lines, bool *should_close)
     return fd;
 }
 
-static void *writer_main(void *argument)
+static void *writer_main(void *)
 {
     struct buffer lines = {0};
     bool is_torn = false;
     bool should_close;
-    (void)argument;
     pthread_mutex_lock(&file.mutex);
     while (true) {
         while (file.queued.len == 0 && file.old_fd < 0) {

@@ -9,10 +9,8 @@
 #include "base/limits.h"
 #include "daemon/log.h"
 
-static void on_signals(uv_poll_t *handle, int status, int events)
+static void on_signals(uv_poll_t *handle, int, int)
 {
-    (void)status;
-    (void)events;
     const struct signals *signals = handle->data;
     struct signalfd_siginfo signal;
     if (read(signals->fd, &signal, sizeof signal) != (ssize_t)sizeof signal) {

@@ -90,11 +90,8 @@ static bool fail(struct error *error, const char *what)
 
 /* Rejects an encrypted key. By default, OpenSSL would prompt for the passphrase on the terminal.
  * `context` points to a bool, which is set to record that the key is encrypted. */
-static int refuse_passphrase(char *buffer, int size, int writing, void *context)
+static int refuse_passphrase(char *, int, int, void *context)
 {
-    (void)buffer;
-    (void)size;
-    (void)writing;
     *(bool *)context = true;
     return -1;
 }
@@ -184,10 +181,9 @@ static struct bytes protocols(const struct tls_context *context)
 
 /* Selects a protocol in the server's order of preference. If there is none in common, the handshake
  * fails with an alert. */
-static int choose_protocol(SSL *ssl, const unsigned char **chosen, unsigned char *chosen_len,
+static int choose_protocol(SSL *, const unsigned char **chosen, unsigned char *chosen_len,
                            const unsigned char *offered, unsigned offered_len, void *context)
 {
-    (void)ssl;
     unsigned char *found;
     struct bytes ours = protocols(context);
     if (SSL_select_next_proto(&found, chosen_len, ours.data, (unsigned)ours.len, offered,
@@ -201,14 +197,9 @@ static int choose_protocol(SSL *ssl, const unsigned char **chosen, unsigned char
 /* Ignores a session ticket if the client's certificate has expired. A client that resumes a session
  * presents no certificate, and gets a new ticket. Without this check, a client that always
  * reconnects within TICKET_S seconds would never be verified again. */
-static SSL_TICKET_RETURN validate_ticket(SSL *ssl, SSL_SESSION *ticket,
-                                         const unsigned char *key_name, size_t key_name_len,
-                                         SSL_TICKET_STATUS status, void *unused)
+static SSL_TICKET_RETURN validate_ticket(SSL *, SSL_SESSION *ticket, const unsigned char *, size_t,
+                                         SSL_TICKET_STATUS status, void *)
 {
-    (void)ssl;
-    (void)key_name;
-    (void)key_name_len;
-    (void)unused;
     bool is_decrypted = status == SSL_TICKET_SUCCESS || status == SSL_TICKET_SUCCESS_RENEW;
     if (!is_decrypted || certificate_has_expired(SSL_SESSION_get0_peer(ticket))) {
         return SSL_TICKET_RETURN_IGNORE_RENEW;

@@ -154,12 +154,8 @@ static X509 *build_certificate(const struct tls_certificate_spec *spec, EVP_PKEY
 /* ---- PEM encoding ---- */
 
 /* Rejects an encrypted key. By default, OpenSSL would prompt for the passphrase on the terminal. */
-static int refuse_passphrase(char *buffer, int size, int writing, void *context)
+static int refuse_passphrase(char *, int, int, void *)
 {
-    (void)buffer;
-    (void)size;
-    (void)writing;
-    (void)context;
     return -1;
 }
 

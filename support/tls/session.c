@@ -86,11 +86,8 @@ static int bio_write(BIO *bio, const char *data, size_t len, size_t *written)
     return 1;
 }
 
-static long bio_control(BIO *bio, int command, long number, void *pointer)
+static long bio_control(BIO *, int command, long, void *)
 {
-    (void)bio;
-    (void)number;
-    (void)pointer;
     return command == BIO_CTRL_FLUSH ? 1 : 0;
 }
 

@@ -156,10 +156,9 @@ static void fill_history_page(void *object, const void *source, struct arena *ar
 const struct reply_shape REPLY_HISTORY =
     READ_REPLY(hf_history, LIST_HISTORY_RESPONSE, fill_history_page, NULL);
 
-static bool check_past_stock(const void *object, const void *source, struct error *error)
+static bool check_past_stock(const void *, const void *source, struct error *error)
 {
     const hf_v1_list_past_stock_response *response = source;
-    (void)object;
     for (size_t i = 0; i < response->count; i++) {
         if (decode_verdict((int)response->items[i]->verdict, error) == HF_VERDICT_UNSPECIFIED) {
             return error_wrap(error, "stocks[%zu]", i);

@@ -61,11 +61,10 @@ static void fill_item(hf_stock_list *list, size_t at, hf_verdict verdict, const 
     }
 }
 
-static void fill_one(void *object, const void *source, struct arena *arena)
+static void fill_one(void *object, const void *source, struct arena *)
 {
     const hf_v1_get_stock_response *response = source;
     hf_stock_list *list = object;
-    (void)arena;
     list->next_page_token = "";
     if (list->count == 1) { /* the count is 0 if the arguments were invalid */
         fill_item(list, 0, response->verdict, response->stock);
@@ -105,11 +104,10 @@ static bool check_many(const void *object, const void *source, struct error *err
     return true;
 }
 
-static void fill_many(void *object, const void *source, struct arena *arena)
+static void fill_many(void *object, const void *source, struct arena *)
 {
     const hf_v1_batch_get_stock_response *response = source;
     hf_stock_list *list = object;
-    (void)arena;
     list->next_page_token = "";
     for (size_t i = 0; i < list->count; i++) {
         if (list->verdict == HF_OK) {
@@ -120,11 +118,10 @@ static void fill_many(void *object, const void *source, struct arena *arena)
     }
 }
 
-static void fill_page(void *object, const void *source, struct arena *arena)
+static void fill_page(void *object, const void *source, struct arena *)
 {
     const hf_v1_list_stock_response *response = source;
     hf_stock_list *list = object;
-    (void)arena;
     allocate_items(list, response->count);
     list->next_page_token = response->next_page_token;
     for (size_t i = 0; i < list->count; i++) {
@@ -143,10 +140,9 @@ const struct reply_shape REPLY_STOCK_PAGE =
 
 /* ---- totals ---- */
 
-static bool check_sums(const void *object, const void *source, struct error *error)
+static bool check_sums(const void *, const void *source, struct error *error)
 {
     const hf_v1_sum_stock_response *response = source;
-    (void)object;
     for (size_t i = 0; i < response->sums_count; i++) {
         const hf_v1_stock_sum *sum = response->sums[i];
         if (decode_verdict((int)sum->verdict, error) == HF_VERDICT_UNSPECIFIED) {
@@ -193,10 +189,9 @@ const struct reply_shape REPLY_SUMS =
 
 /* ---- availability ---- */
 
-static bool check_availability(const void *object, const void *source, struct error *error)
+static bool check_availability(const void *, const void *source, struct error *error)
 {
     const hf_v1_check_stock_response *response = source;
-    (void)object;
     if (response->available != (response->failed_lines_count == 0)) {
         return error_set(error, "the reply has available: %s, but %zu failed lines",
                          response->available ? "true" : "false", response->failed_lines_count);

@@ -97,10 +97,8 @@ static void *allocator_alloc(void *arena, size_t size)
     return arena_alloc(arena, size);
 }
 
-static void allocator_free(void *arena, void *memory)
+static void allocator_free(void *, void *)
 {
-    (void)arena;
-    (void)memory;
 }
 
 ProtobufCAllocator arena_allocator(struct arena *arena)

@@ -27,9 +27,8 @@ static void lift(struct cli *cli, const struct node_answer *node)
     hf_free(fence);
 }
 
-static void lift_all(struct cli *cli, const struct endpoints *endpoints, struct nodes *nodes)
+static void lift_all(struct cli *cli, const struct endpoints *, struct nodes *nodes)
 {
-    (void)endpoints;
     if (split_brain_print_other_clusters(nodes, "holdfast cluster unfence: ")) {
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "nothing was changed. Name only the fenced cluster's nodes in --endpoints");

@@ -38,10 +38,9 @@ static void report_damage(void *context, const char *message)
     }
 }
 
-static void show_progress(void *context, uint64_t bytes_read)
+static void show_progress(void *, uint64_t bytes_read)
 {
     char size[READABLE_BYTES];
-    (void)context;
     progress_line("%s verified", readable_size(bytes_read, size));
 }
 

@@ -95,8 +95,7 @@ static void add_range(struct table *table, const struct archive_timeline *timeli
     table_texts(table, (const char *const[]){state, origin, gap, NULL});
 }
 
-static void list(struct cli *cli, struct archive_store *store,
-                 const struct archive_catalog *catalog)
+static void list(struct cli *cli, struct archive_store *, const struct archive_catalog *catalog)
 {
     /* In a heading, '>' aligns the column to the right, '?' hides it if it is empty, and '~' wraps
      * its text. */
@@ -104,7 +103,6 @@ static void list(struct cli *cli, struct archive_store *store,
                                            ">LAST INDEX", ">BASES", "?~NOTE", NULL};
     const struct archive_timeline *timelines = catalog->timelines;
     struct table table;
-    (void)store;
     if (cli->output == OUTPUT_JSON) {
         for (size_t i = 0; i < catalog->timeline_count; i++) {
             PRINT_JSON(put_timeline, &timelines[i]);

@@ -162,10 +162,9 @@ static bool store_origin(struct archiver *archiver, const struct archive_catalog
     return archive_timeline_create(archiver->log_store, timeline, error);
 }
 
-static bool record_last_entry(void *context, const struct archive_entry *entry, struct error *error)
+static bool record_last_entry(void *context, const struct archive_entry *entry, struct error *)
 {
     struct attachment *attachment = context;
-    (void)error;
     attachment->last = archive_link_of(entry);
     attachment->last_ms = entry->time_ms;
     return true;

@@ -37,11 +37,8 @@
 
 /* ---- the directory ---- */
 
-static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *place)
+static int remove_one(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)status;
-    (void)kind;
-    (void)place;
     return remove(path);
 }
 
@@ -184,9 +181,8 @@ bool trial_restore_is_possible(const struct trial_restore *trial, struct error *
     return trial->is_skipped || find_program(trial, program, error);
 }
 
-static void ignore_signal(int number)
+static void ignore_signal(int)
 {
-    (void)number;
 }
 
 /* Sets the error for a base backup that cannot be restored, and returns false. */

@@ -60,9 +60,8 @@ void note_warehouses_with_lot(struct cli *cli, const char *sku, const char *lot,
     }
 }
 
-static bool note_expired(struct cli *cli, const hf_v1_lot_stock *row, bool is_first)
+static bool note_expired(struct cli *cli, const hf_v1_lot_stock *row, bool)
 {
-    (void)is_first;
     cli_note(cli,
              "warning: the date check leaves out expired lots that are on the books, such as %s of "
              "%s in warehouse %" PRIu32 "; to list them, replace --date-check with --within 0d",

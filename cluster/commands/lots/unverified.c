@@ -87,9 +87,8 @@ void note_unverified_in_recall(struct cli *cli, const char *sku, uint32_t wareho
     (void)visit_unverified(cli, query, note_level, &(struct recall){.cli = cli});
 }
 
-static void mark_found(void *context, const hf_v1_unverified_stock *level)
+static void mark_found(void *context, const hf_v1_unverified_stock *)
 {
-    (void)level;
     *(bool *)context = true;
 }
 

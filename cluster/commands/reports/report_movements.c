@@ -150,13 +150,12 @@ static void write_footer(const struct movement_run *run, const hf_v1_get_report_
     cost_file_note_missing(&source, output->cli, run->levels_without_cost);
 }
 
-static void write_pages(struct report_output *output, void *context)
+static void write_pages(struct report_output *output, void *)
 {
     struct cli *cli = output->cli;
     struct movement_run run = {.output = output, .wanted_rows = report_wanted_rows(output, false)};
     hf_v1_get_report_request *query = &report_options.request;
     struct pages pages = pages_of(cli, output->out);
-    (void)context;
     query->kind = HF_V1_REPORT_KIND_MOVEMENTS;
     query->max_rows = LIMIT_REPORT_ROWS;
     while (pages_next(&pages)) {

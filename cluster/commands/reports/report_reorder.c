@@ -115,12 +115,11 @@ static void collect_change(const hf_v1_report_row *row)
 
 /* Builds the SetPolicy command for one stock level. Returns the hash from which its request id is
  * derived. The hash includes run_ms, so that a later run is not mistaken for a retry. */
-static struct hash128 make_command(void *user, struct attempt attempt, hf_request *command)
+static struct hash128 make_command(void *, struct attempt attempt, hf_request *command)
 {
     const struct import_policy *policies = (const void *)changes.policies.data;
     hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)attempt.item);
     const int64_t parts[] = {changes.run_ms, key.warehouse};
-    (void)user;
     command->command = (hf_command){.kind = HF_SET_POLICY,
                                     .sku = key.sku,
                                     .warehouse = key.warehouse,
@@ -130,10 +129,9 @@ static struct hash128 make_command(void *user, struct attempt attempt, hf_reques
 }
 
 /* Counts refused policies. Always returns true, which means that the command is not sent again. */
-static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
+static bool handle_result(void *, struct attempt attempt, const hf_result *result)
 {
     hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)attempt.item);
-    (void)user;
     if (result->verdict == HF_OK) {
         return true;
     }

@@ -221,7 +221,7 @@ static void add_levels(struct valuation *sum, bool by_occurred)
     }
 }
 
-static void write_levels(struct report_output *output, void *context)
+static void write_levels(struct report_output *output, void *)
 {
     struct cli *cli = output->cli;
     struct valuation sum = {.output = output};
@@ -231,7 +231,6 @@ static void write_levels(struct report_output *output, void *context)
                                           .warehouse = report_options.request.warehouse,
                                           .sku_prefix = report_options.request.sku_prefix};
     int64_t valued_ms = at_ms != 0 ? at_ms : clock_wall_ms();
-    (void)context;
     if (in_transit_read(&sum.transit, cli, &filter)) {
         add_levels(&sum, filter.by_occurred);
     }

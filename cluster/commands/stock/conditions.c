@@ -35,9 +35,8 @@ bool check_arrival(struct cli *cli)
 }
 
 /* Copies --from into a request that moves units out of a warehouse. */
-bool check_departure(struct cli *cli)
+bool check_departure(struct cli *)
 {
-    (void)cli;
     /* Leave the field unset for sellable units, which is the default. Setting it would require
      * ledger version 5. */
     if (condition_of(from_choice) > HF_V1_CONDITION_SELLABLE) {

@@ -41,9 +41,8 @@ struct watch_run {
 
 static volatile sig_atomic_t is_interrupted;
 
-static void on_signal(int number)
+static void on_signal(int)
 {
-    (void)number;
     is_interrupted = 1;
 }
 

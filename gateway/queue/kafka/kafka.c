@@ -31,10 +31,9 @@
 
 /* Handles librdkafka's errors. The failure of one broker connection is not fatal, because
  * librdkafka reconnects. The connection counts as lost when all brokers are down. */
-static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaque)
+static void on_error(rd_kafka_t *, int status, const char *why, void *opaque)
 {
     struct kafka *kafka = opaque;
-    (void)handle;
     switch ((rd_kafka_resp_err_t)status) {
     case RD_KAFKA_RESP_ERR__TRANSPORT:
     case RD_KAFKA_RESP_ERR__RESOLVE:

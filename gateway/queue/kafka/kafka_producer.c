@@ -12,10 +12,9 @@
 #define DEAD_LETTER_HEADER_BYTES 50000
 #define DEAD_LETTER_FROM         "x-holdfast-from"
 
-void kafka_on_delivery_report(rd_kafka_t *handle, const rd_kafka_message_t *message, void *opaque)
+void kafka_on_delivery_report(rd_kafka_t *, const rd_kafka_message_t *message, void *opaque)
 {
     struct kafka *kafka = opaque;
-    (void)handle;
     kafka->unconfirmed--;
     kafka->wait_started_ms = 0;
     if (message->err != 0) {

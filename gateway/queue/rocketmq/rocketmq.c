@@ -225,10 +225,9 @@ static bool queue_was_idle(const struct broker *broker)
     return ((const struct rocketmq *)broker)->was_idle;
 }
 
-static bool has_published(struct broker *broker, const struct broker_topology *topology,
-                          bool *found, struct error *error)
+static bool has_published(struct broker *broker, const struct broker_topology *, bool *found,
+                          struct error *error)
 {
-    (void)topology;
     return rocketmq_has_published((struct rocketmq *)broker, found, error);
 }
 

@@ -313,9 +313,8 @@ void ledger_execute_remove_token(struct ledger *ledger, const struct ledger_comm
 
 /* ---- the tokens of all users ---- */
 
-static bool collect_name(void *context, struct bytes key, struct bytes value)
+static bool collect_name(void *context, struct bytes key, struct bytes)
 {
-    (void)value;
     write_bytes16(context, key);
     return true;
 }

@@ -18,11 +18,9 @@ struct first_change {
     int64_t time_ms;
 };
 
-static bool read_first_change(void *context, struct bytes sku, uint32_t warehouse,
+static bool read_first_change(void *context, struct bytes, uint32_t,
                               const struct history_record *row)
 {
-    (void)sku;
-    (void)warehouse;
     *(struct first_change *)context = (struct first_change){row->index, row->time_ms};
     return false;
 }
@@ -62,11 +60,10 @@ struct first_row {
     struct error *error;
 };
 
-static bool read_first_row(void *context, struct bytes key, struct bytes value)
+static bool read_first_row(void *context, struct bytes, struct bytes value)
 {
     struct first_row *first = context;
     struct history_record row;
-    (void)key;
     history_record_decode(value, &row, first->error);
     first->on_hand = row.on_hand_before;
     return false;

@@ -99,9 +99,8 @@ bool removes_unnamed_marks(struct stock_quantities change, struct bytes lots)
 }
 
 /* Returns false, which ends the visit, if the row is a movement that removes unnamed marks. */
-static bool stop_at_unnamed_removal(void *context, const struct history_record *row)
+static bool stop_at_unnamed_removal(void *, const struct history_record *row)
 {
-    (void)context;
     return !history_op_moves_units(row->op) || history_op_is_correction(row->op) ||
            !removes_unnamed_marks(history_change(row), row->lots);
 }

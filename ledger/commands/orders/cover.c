@@ -80,10 +80,9 @@ struct stock_rows {
     uint32_t max_rows;
 };
 
-static bool copy_row(void *context, struct bytes key, struct bytes value)
+static bool copy_row(void *context, struct bytes key, struct bytes)
 {
     struct stock_rows *rows = context;
-    (void)value;
     write_bytes16(rows->keys, key);
     return ++rows->count < rows->max_rows;
 }
@@ -170,11 +169,10 @@ struct head_search {
     bool found;
 };
 
-static bool read_queue_head(void *context, struct bytes key, struct bytes value)
+static bool read_queue_head(void *context, struct bytes key, struct bytes)
 {
     struct head_search *first = context;
     struct stock_key level;
-    (void)value;
     first->found = ledger_key_read_history(key, &level, &first->at.index, &first->at.sub);
     return false;
 }

@@ -90,10 +90,9 @@ bool ledger_adjustment_command(struct ledger *ledger, const struct adjustment_re
 
 /* ---- the index of pending adjustments ---- */
 
-static bool collect_number(void *context, struct bytes key, struct bytes value)
+static bool collect_number(void *context, struct bytes key, struct bytes)
 {
     uint64_t number = 0; /* adjustment numbers start at 1 */
-    (void)value;
     (void)ledger_key_read_pending(key, &number);
     write_u64(context, number);
     return true;

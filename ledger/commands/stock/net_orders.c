@@ -113,11 +113,10 @@ struct queue_walk {
     uint32_t count;
 };
 
-static bool collect_order_id(void *context, struct bytes key, struct bytes value)
+static bool collect_order_id(void *context, struct bytes, struct bytes value)
 {
     struct queue_walk *walk = context;
     struct bytes order_id;
-    (void)key;
     /* For an invalid entry, store an id that no order can have. The caller then reports the missing
      * order. */
     write_bytes16(&walk->order_ids,

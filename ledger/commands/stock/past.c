@@ -288,11 +288,10 @@ struct movement_search {
     bool found;
 };
 
-static bool find_undated_movement(void *context, struct bytes key, struct bytes value)
+static bool find_undated_movement(void *context, struct bytes, struct bytes value)
 {
     struct movement_search *search = context;
     struct history_record row;
-    (void)key;
     if (!stored_history_decode(&search->ledger->times, value, &row, &search->ledger->error) ||
         row.time_ms > search->until_ms) {
         return false;

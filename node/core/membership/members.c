@@ -237,9 +237,8 @@ static void note_registration_proposed(struct core *core, uint64_t id)
 
 /* ---- registration proposals, for which no client waits ---- */
 
-static void registration_result(struct proposal *proposal, const struct ledger_result *result)
+static void registration_result(struct proposal *, const struct ledger_result *result)
 {
-    (void)proposal;
     (void)result; /* refused if the node is already registered; the first registration stays */
 }
 

@@ -170,9 +170,8 @@ struct raise {
     struct core *core;
 };
 
-static void raise_result(struct proposal *proposal, const struct ledger_result *result)
+static void raise_result(struct proposal *, const struct ledger_result *result)
 {
-    (void)proposal;
     (void)result; /* an operator may have raised the version first */
 }
 
