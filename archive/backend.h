@@ -43,6 +43,6 @@ extern const struct backend_ops directory_backend;
 extern const struct backend_ops s3_backend;
 
 /* Initializes store->s3 from store->name and the environment. */
-bool s3_open(struct archive_store *store, struct error *error);
+[[nodiscard]] bool s3_open(struct archive_store *store, struct error *error);
 
 #endif

@@ -25,7 +25,8 @@ struct s3_config {
 /* Loads the configuration for `destination`, which is s3://BUCKET[/PREFIX]. Fails with
  * ERROR_ARGUMENT if it is invalid or incomplete. The caller frees `config`, even after a
  * failure. */
-bool s3_config_load(const char *destination, struct s3_config *config, struct error *error);
+[[nodiscard]] bool s3_config_load(const char *destination, struct s3_config *config,
+                                  struct error *error);
 /* Reloads the key id, secret and session token from the credentials file. Returns true if any of
  * them has changed. Keeps the old values if the file is missing or incomplete, which can happen
  * while it is being replaced. */

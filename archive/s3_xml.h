@@ -19,7 +19,7 @@ struct s3_document {
 
 /* Parses a response into `document`. For a listing, calls `visit` for each object, with the full S3
  * key as the name. `visit` may be NULL. */
-bool s3_xml_parse(struct bytes xml, struct s3_document *document, archive_visit_object visit,
-                  void *context, struct error *error);
+[[nodiscard]] bool s3_xml_parse(struct bytes xml, struct s3_document *document,
+                                archive_visit_object visit, void *context, struct error *error);
 
 #endif

@@ -43,7 +43,8 @@ struct authenticator_config {
 };
 
 /* Checks that the token directory is readable and the audit log is writable. Either may be NULL. */
-bool authenticator_check(const char *tokens, const char *audit_log, struct error *error);
+[[nodiscard]] bool authenticator_check(const char *tokens, const char *audit_log,
+                                       struct error *error);
 /* Creates the authenticator. Validate the paths with authenticator_check first; this function
  * cannot fail. */
 struct authenticator *authenticator_open(const struct authenticator_config *config);

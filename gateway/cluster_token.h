@@ -27,8 +27,8 @@ struct cluster_token {
 
 /* Reads the token file and sets the token on `client`. If `path` is NULL, the client sends no
  * token. Returns false if the file is unreadable or the token is invalid. */
-bool cluster_token_open(struct cluster_token *token, hf_client *client, const char *path,
-                        struct error *error);
+[[nodiscard]] bool cluster_token_open(struct cluster_token *token, hf_client *client,
+                                      const char *path, struct error *error);
 /* Reloads the token if its file has changed. Call this periodically. If the new token cannot be
  * loaded, a warning is logged and the previous token stays in use. */
 void cluster_token_refresh(struct cluster_token *token, uint64_t now_ms);

@@ -11,7 +11,8 @@
 
 /* Parses an RFC 3339 time with an offset, or a Unix time in seconds or milliseconds. `name`
  * identifies the header or field in the error message. */
-bool event_time_parse(const char *name, const char *text, int64_t *time_ms, struct error *error);
+[[nodiscard]] bool event_time_parse(const char *name, const char *text, int64_t *time_ms,
+                                    struct error *error);
 
 /* Stores the time in the request: in as_of_ms if the command sets a stock level, or in
  * occurred_at_ms if it moves stock. Returns false if the command takes neither. */

@@ -24,7 +24,7 @@ uint16_t gateway_port(const struct gateway *gateway);
 
 /* Implements --check-config: returns true if the gateway could start with these options. Neither
  * serves on the port nor connects to anything. */
-bool gateway_check(const struct gateway_options *options, struct error *error);
+[[nodiscard]] bool gateway_check(const struct gateway_options *options, struct error *error);
 
 /* Applies the options that can change at run time. Does nothing once the gateway is stopping. */
 void gateway_apply_options(struct gateway *gateway, const struct gateway_options *options);

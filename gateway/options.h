@@ -51,8 +51,9 @@ enum options_outcome gateway_options_read(struct gateway_options *options, int a
 enum exposure_outcome gateway_options_check_exposure(const struct gateway_options *options,
                                                      struct error *error);
 /* Checks reloaded options against the access control that is in effect until a restart. */
-bool gateway_options_check_reload(const struct gateway_options *running,
-                                  const struct gateway_options *fresh, struct error *error);
+[[nodiscard]] bool gateway_options_check_reload(const struct gateway_options *running,
+                                                const struct gateway_options *fresh,
+                                                struct error *error);
 /* Warns about a port that the operator has left open. */
 void gateway_options_warn_exposure(const struct gateway_options *options);
 void gateway_options_free(struct gateway_options *options);

@@ -272,7 +272,7 @@ void ledger_history_start(const struct ledger *ledger, struct ledger_key *key,
                           struct stock_key level, uint64_t index, uint32_t sub);
 
 /* Moves the storage error to `error`. Returns true if there was none. */
-bool ledger_take_error(struct ledger *ledger, struct error *error);
+[[nodiscard]] bool ledger_take_error(struct ledger *ledger, struct error *error);
 
 /* Reports that the store contradicts itself. Returns false. */
 #define ledger_contradiction(error, ...)                                                           \

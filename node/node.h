@@ -95,8 +95,8 @@ struct node {
 void node_size_pool(void);
 /* Opens all parts and starts serving. Returns false on failure, in which case the node is not
  * running and the process should exit. */
-bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *options,
-                struct error *error);
+[[nodiscard]] bool node_start(struct node *node, uv_loop_t *loop,
+                              const struct node_options *options, struct error *error);
 /* Stops the node gracefully: transfers leadership, rejects new calls, and waits a limited time for
  * calls in flight. Then flushes the state to disk, closes all parts and calls `stopped`. A second
  * call cancels the remaining calls without waiting. */

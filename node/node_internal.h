@@ -11,15 +11,15 @@ static inline uint64_t node_now_ms(void)
 }
 
 /* node_env.c */
-bool node_open_core(struct node *node, struct error *error);
+[[nodiscard]] bool node_open_core(struct node *node, struct error *error);
 
 /* node_server.c */
-bool node_open_server(struct node *node, struct error *error);
+[[nodiscard]] bool node_open_server(struct node *node, struct error *error);
 void node_set_tracing(struct node *node);
 
 /* node_loop.c */
 /* Opens the log writer and starts the replica. */
-bool node_start_core(struct node *node, struct error *error);
+[[nodiscard]] bool node_start_core(struct node *node, struct error *error);
 /* Starts the timers, and the work at the end of each event-loop iteration. */
 void node_start_loop(struct node *node);
 

@@ -52,7 +52,7 @@ struct peers {
 
 /* Opens the transport and the forwarder, which the caller must close. `core`, `options` and
  * `certificates` must be set, and the core must be open. */
-bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error);
+[[nodiscard]] bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error);
 /* Connects the transport to the current members. Call it after each core_upkeep. */
 void peers_sync_members(struct peers *peers);
 /* Compares the members' logs while there is no leader, updates `advice`, and applies
@@ -71,7 +71,7 @@ bool peers_lift_fence(struct peers *peers);
 /* Returns true, and sets `why`, if this node is cut off from its cluster. A node is cut off if it
  * is fenced, or if it has had outgoing peer connections but no incoming ones for several
  * seconds. */
-bool peers_is_cut_off(const struct peers *peers, struct error *why);
+[[nodiscard]] bool peers_is_cut_off(const struct peers *peers, struct error *why);
 /* Returns true if this node is not a working member of its cluster, and writes an explanation for
  * clients to `text`. */
 bool peers_describe_non_member(const struct peers *peers, char *text, size_t size);

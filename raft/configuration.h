@@ -23,17 +23,17 @@
  * - only the roles VOTER and STANDBY, never SPARE (rule 11 in docs/internals/replication.md);
  * - at least one voter;
  * - nothing but the zero padding at its end. */
-bool configuration_is_valid(struct bytes encoded, struct error *why);
+[[nodiscard]] bool configuration_is_valid(struct bytes encoded, struct error *why);
 
 /* Encodes the members in the given order and appends the bytes to `out`. Returns false if they do
  * not form a valid configuration. */
-bool configuration_encode(const struct replica_member *members, size_t count, struct buffer *out,
-                          struct error *error);
+[[nodiscard]] bool configuration_encode(const struct replica_member *members, size_t count,
+                                        struct buffer *out, struct error *error);
 
 /* Decodes bytes that have passed configuration_is_valid. The caller must close the result, unless
  * libraft takes ownership of it. */
-bool configuration_decode(struct bytes encoded, struct raft_configuration *out,
-                          struct error *error);
+[[nodiscard]] bool configuration_decode(struct bytes encoded, struct raft_configuration *out,
+                                        struct error *error);
 
 /* Wraps the bytes in a raft_buffer. This drops the const qualifier, which is safe because libraft
  * only reads the buffer (libraft's configuration.c, configurationDecode). */

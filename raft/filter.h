@@ -16,8 +16,8 @@
 
 /* Returns true if a correct member with the id peer_id could have sent this message. Otherwise
  * stores the reason in `why`, and the message must be ignored. */
-bool filter_message_is_valid(uint64_t peer_id, const struct peer_message *message,
-                             struct error *why);
+[[nodiscard]] bool filter_message_is_valid(uint64_t peer_id, const struct peer_message *message,
+                                           struct error *why);
 
 /*
  * Returns false if the append comes from another cluster, and must be ignored. A cluster's id is

@@ -264,20 +264,22 @@ struct replica {
 };
 
 /* start.c */
-bool replica_start_from(struct replica *replica, const struct replica_disk *disk,
-                        struct error *error);
+[[nodiscard]] bool replica_start_from(struct replica *replica, const struct replica_disk *disk,
+                                      struct error *error);
 
 /* feed.c */
 /* Passes one event to libraft and processes the resulting update. If the event carries entries,
  * `source` must hold the struct entry for each of them. Otherwise it is NULL. */
-bool replica_feed(struct replica *replica, struct raft_event *event, struct entry *const *source,
-                  size_t source_count, struct error *error);
+[[nodiscard]] bool replica_feed(struct replica *replica, struct raft_event *event,
+                                struct entry *const *source, size_t source_count,
+                                struct error *error);
 /* Feeds a CONFIGURATION event for each pending change up to libraft's commit index, regardless of
  * the applied index (rule 8). */
-bool replica_feed_configurations(struct replica *replica, struct error *error);
+[[nodiscard]] bool replica_feed_configurations(struct replica *replica, struct error *error);
 /* Feeds a CONFIGURATION event for each pending change up to `up_to`. The caller must know that this
  * index is committed, even if libraft does not. */
-bool replica_settle_changes(struct replica *replica, uint64_t up_to, struct error *error);
+[[nodiscard]] bool replica_settle_changes(struct replica *replica, uint64_t up_to,
+                                          struct error *error);
 /* Adds an ENTRY_CHANGE to the pending changes, and takes a reference to it. */
 void replica_add_pending_change(struct replica *replica, struct entry *entry);
 /* Converts entries to libraft's form. The result is valid until the next call, and is NULL if
@@ -293,7 +295,8 @@ void replica_became_durable(struct replica *replica, uint64_t index);
 void replica_discard_durable(struct replica *replica, uint64_t first_index, uint64_t snapshot_term);
 
 /* send.c */
-bool replica_send(struct replica *replica, const struct raft_message *message, struct error *error);
+[[nodiscard]] bool replica_send(struct replica *replica, const struct raft_message *message,
+                                struct error *error);
 void replica_send_message(struct replica *replica, uint64_t peer_id,
                           const struct peer_message *message);
 /* Returns the peer's slot, and assigns one if necessary. Returns NULL if peer_id is 0 or this
@@ -320,13 +323,14 @@ void replica_end_voter_override(struct replica *replica,
 
 /* receive.c */
 /* Feeds a message from the peer to libraft. See replica_feed for `source`. */
-bool replica_feed_message(struct replica *replica, uint64_t peer_id, struct raft_message *message,
-                          struct entry *const *source, size_t source_count, struct error *error);
-bool replica_receive_message(struct replica *replica, uint64_t peer_id,
-                             struct peer_message *message, struct error *error);
+[[nodiscard]] bool replica_feed_message(struct replica *replica, uint64_t peer_id,
+                                        struct raft_message *message, struct entry *const *source,
+                                        size_t source_count, struct error *error);
+[[nodiscard]] bool replica_receive_message(struct replica *replica, uint64_t peer_id,
+                                           struct peer_message *message, struct error *error);
 
 /* apply.c */
-bool replica_apply_committed(struct replica *replica, struct error *error);
+[[nodiscard]] bool replica_apply_committed(struct replica *replica, struct error *error);
 bool replica_has_more_to_apply(const struct replica *replica);
 /* Reads entries starting at `first`, from the in-memory tail or from disk. Reads at most max_count
  * entries and max_bytes, but always at least one entry, even if it exceeds max_bytes. Returns the
@@ -336,17 +340,19 @@ size_t replica_entries_get(struct replica *replica, uint64_t first, size_t max_c
 
 /* snapshot.c */
 /* Looks up the term of the log entry at `index`. Returns false if the log cannot be read. */
-bool replica_term_of(struct replica *replica, uint64_t index, uint64_t *term, struct error *error);
+[[nodiscard]] bool replica_term_of(struct replica *replica, uint64_t index, uint64_t *term,
+                                   struct error *error);
 void replica_settle_configuration(struct replica *replica, struct entry *configuration);
 void replica_set_snapshot(struct replica *replica, uint64_t index, uint64_t term,
                           struct entry *configuration);
-bool replica_send_snapshot(struct replica *replica, uint64_t peer_id,
-                           const struct raft_install_snapshot *install, struct error *error);
+[[nodiscard]] bool replica_send_snapshot(struct replica *replica, uint64_t peer_id,
+                                         const struct raft_install_snapshot *install,
+                                         struct error *error);
 void replica_receive_snapshot(struct replica *replica, uint64_t peer_id,
                               const struct peer_message *offer);
 /* Begins installing the snapshot that libraft has accepted in `update`. */
-bool replica_begin_install(struct replica *replica, const struct raft_update *update,
-                           struct error *error);
+[[nodiscard]] bool replica_begin_install(struct replica *replica, const struct raft_update *update,
+                                         struct error *error);
 /* Calls the install_snapshot callback if an install is waiting and no log write is pending. */
 void replica_install_when_drained(struct replica *replica);
 void replica_snapshots_close(struct replica *replica);
@@ -376,8 +382,9 @@ void replica_end_halt(struct replica *replica);
 void replica_note_vote(struct replica *replica);
 /* Detects that the leader assumes this replica still has entries that were lost. Call it after
  * feeding the leader's append. */
-bool replica_check_repeated_append(struct replica *replica, const struct peer_message *append,
-                                   struct error *error);
+[[nodiscard]] bool replica_check_repeated_append(struct replica *replica,
+                                                 const struct peer_message *append,
+                                                 struct error *error);
 /* Records that the leader has answered a read index request. */
 void replica_note_round_trip(struct replica *replica);
 /* Lets a replica that had lost entries vote again, if its log has caught up. Call it before entries
@@ -391,7 +398,7 @@ bool replica_withholds_vote(const struct replica *replica, const struct peer_mes
 /* transfer.c */
 /* Advances a leadership transfer: starts it in libraft once the target is ready, and clears it when
  * it has finished or timed out. */
-bool replica_transfer_step(struct replica *replica, struct error *error);
+[[nodiscard]] bool replica_transfer_step(struct replica *replica, struct error *error);
 
 /* read_index.c */
 void replica_reads_open(struct replica *replica, uint32_t seed);
@@ -406,8 +413,9 @@ void replica_receive_read_index_result(struct replica *replica, uint64_t peer_id
                                        const struct peer_message *result);
 void replica_receive_read_ask(struct replica *replica, struct replica_peer *peer,
                               const struct peer_message *ask);
-bool replica_receive_read_answer(struct replica *replica, uint64_t peer_id,
-                                 const struct peer_message *answer, struct error *error);
+[[nodiscard]] bool replica_receive_read_answer(struct replica *replica, uint64_t peer_id,
+                                               const struct peer_message *answer,
+                                               struct error *error);
 
 /* freshness.c */
 /* These two functions return the timestamps to attach to an outgoing message. */
@@ -428,8 +436,9 @@ void replica_freshness_settle(struct replica *replica);
 /* These two functions enclose each public call that feeds events. replica_call_begin returns false
  * if the replica is broken. replica_call_end runs the follow-up work, and marks the replica as
  * broken if the call or that work failed. */
-bool replica_call_begin(struct replica *replica, uint64_t now_ms, struct error *error);
-bool replica_call_end(struct replica *replica, bool succeeded, struct error *error);
+[[nodiscard]] bool replica_call_begin(struct replica *replica, uint64_t now_ms,
+                                      struct error *error);
+[[nodiscard]] bool replica_call_end(struct replica *replica, bool succeeded, struct error *error);
 /* Stores the ids of the voters in the latest configuration, and returns their number. `voters` must
  * have space for LIMIT_NODES ids. */
 size_t replica_voters(const struct replica *replica, uint64_t *voters);
@@ -438,9 +447,9 @@ size_t replica_voters(const struct replica *replica, uint64_t *voters);
 bool replica_barrier_is_applied(const struct replica *replica);
 /* Submits the entry, enclosed in replica_call_begin and replica_call_end. Requires
  * replica_can_submit. */
-bool replica_submit_call(struct replica *replica, struct entry *entry, uint64_t now_ms,
-                         uint64_t *index, struct error *error);
-bool replica_submit_entry(struct replica *replica, struct entry *entry, uint64_t *index,
-                          struct error *error);
+[[nodiscard]] bool replica_submit_call(struct replica *replica, struct entry *entry,
+                                       uint64_t now_ms, uint64_t *index, struct error *error);
+[[nodiscard]] bool replica_submit_entry(struct replica *replica, struct entry *entry,
+                                        uint64_t *index, struct error *error);
 
 #endif

@@ -63,8 +63,8 @@ struct dispatch {
 /* Initializes the dispatcher and validates the endpoints, without connecting. On failure, returns
  * false and releases everything. The caller must then run the loop so that the handles finish
  * closing. */
-bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct dispatch_config *config,
-                   struct error *error);
+[[nodiscard]] bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop,
+                                 const struct dispatch_config *config, struct error *error);
 
 /* Takes ownership of a QUEUED call and starts it. The call may end before this function returns, or
  * be held back for batching. After starting all available calls, call dispatch_flush to send the

@@ -71,8 +71,8 @@ struct endpoints {
 /* Initializes the table from a list such as "host:port,host:port", ignoring duplicates. Only the
  * length of each address is validated. `random` selects the first preferred endpoint, so that
  * clients spread across the nodes. Returns false if the list is invalid. */
-bool endpoints_init(struct endpoints *endpoints, const char *list, uint64_t random,
-                    struct error *error);
+[[nodiscard]] bool endpoints_init(struct endpoints *endpoints, const char *list, uint64_t random,
+                                  struct error *error);
 
 /* Returns true if the endpoint may be chosen for calls: it is either configured or verified. */
 bool endpoint_is_usable(const struct endpoint *entry);

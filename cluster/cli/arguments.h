@@ -159,11 +159,11 @@ struct arguments {
  * operand (a negative number). An option other than a list may be repeated only with the same
  * value, unless it is global or --actor. If --help or --version is present, nothing else is
  * checked. */
-bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
-                     struct arguments *out, struct error *error);
+[[nodiscard]] bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
+                                   struct arguments *out, struct error *error);
 
 /* Checks the options' `required`, `requires` and `excludes`. */
-bool arguments_check_rules(const struct command_syntax *syntax, struct error *error);
+[[nodiscard]] bool arguments_check_rules(const struct command_syntax *syntax, struct error *error);
 
 /* Sets operands_min and operands_max from the usage text. For example, "A [B]" allows 1 or 2
  * operands, and "A B..." allows 2 or more. */
@@ -171,19 +171,20 @@ void syntax_count_operands(struct command_syntax *syntax);
 
 /* Parses a decimal integer with an optional sign and no surrounding spaces. `what` names the
  * argument in the error message. */
-bool parse_number(const char *what, const char *text, int64_t min, int64_t max, int64_t *out,
-                  struct error *error);
+[[nodiscard]] bool parse_number(const char *what, const char *text, int64_t min, int64_t max,
+                                int64_t *out, struct error *error);
 
 /* Parses a duration such as 500ms, 10s, 30m, 2h, 7d or 1h30m. A bare number means seconds. */
-bool parse_duration_ms(const char *what, const char *text, int64_t min_ms, int64_t max_ms,
-                       int64_t *out_ms, struct error *error);
+[[nodiscard]] bool parse_duration_ms(const char *what, const char *text, int64_t min_ms,
+                                     int64_t max_ms, int64_t *out_ms, struct error *error);
 
 /* Parses a host name or IP address that other machines can connect to. `host` must not contain a
  * port. The result has the given `port`. */
-bool parse_host(const char *host, uint16_t port, struct address *out, struct error *error);
+[[nodiscard]] bool parse_host(const char *host, uint16_t port, struct address *out,
+                              struct error *error);
 
 /* Checks that a SKU, order id or request id consists of 1 to LIMIT_ID_BYTES bytes of UTF-8. */
-bool check_id(const char *what, struct bytes id, struct error *error);
+[[nodiscard]] bool check_id(const char *what, struct bytes id, struct error *error);
 
 /* An order line of the form SKU=QTY[@WAREHOUSE]. parse_line splits the text at the last '=', and
  * then at the next '@'. On success it overwrites the '=' with a NUL, which terminates `sku`. */
@@ -192,7 +193,7 @@ struct line_argument {
     int64_t quantity;
     const char *warehouse; /* a number or a name; NULL if none was given */
 };
-bool parse_line(char *text, struct line_argument *out, struct error *error);
+[[nodiscard]] bool parse_line(char *text, struct line_argument *out, struct error *error);
 
 /* A lone "-" and a negative number such as "-5" are operands, not options. */
 bool argument_is_option(const char *word);

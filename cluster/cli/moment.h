@@ -32,11 +32,11 @@ enum moment_kind {
 #define MOMENT_START_HELP                                                                          \
     "such as 2d (from now), tomorrow (start of day), 9:00, 2026-11-20 or \"2026-11-20 09:00\""
 
-bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms,
-                  struct error *error);
+[[nodiscard]] bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms,
+                                int64_t *time_ms, struct error *error);
 /* Like moment_parse, but names the option in the error. If `text` is NULL, sets *time_ms to 0. */
-bool moment_parse_option(const char *option, const char *text, enum moment_kind kind,
-                         int64_t now_ms, int64_t *time_ms, struct error *error);
+[[nodiscard]] bool moment_parse_option(const char *option, const char *text, enum moment_kind kind,
+                                       int64_t now_ms, int64_t *time_ms, struct error *error);
 /* Like moment_parse_option with the current time, but reports a usage error before it returns
  * false. */
 bool parse_time_argument(struct cli *cli, const char *option, const char *text,
@@ -70,8 +70,8 @@ struct period {
 /* Parses a period. A bound that was not given becomes 0. If both bounds are times of day, they mean
  * the most recent such period. For example, if it is noon now, --since 17:00 --until 18:00 means
  * that hour yesterday. */
-bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
-                  struct error *error);
+[[nodiscard]] bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms,
+                                int64_t *until_ms, struct error *error);
 bool parse_period_options(struct cli *cli, const struct period *period, int64_t *since_ms,
                           int64_t *until_ms);
 

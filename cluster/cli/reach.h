@@ -14,6 +14,6 @@
  * true as soon as one endpoint accepts, or if an attempt is still pending after `wait_ms`. Returns
  * false if every endpoint refuses the connection, cannot be resolved or is unreachable. `reason`
  * then describes the last failure. */
-bool reach_any(const struct endpoints *endpoints, int wait_ms, struct error *reason);
+[[nodiscard]] bool reach_any(const struct endpoints *endpoints, int wait_ms, struct error *reason);
 
 #endif

@@ -18,8 +18,8 @@ bool resolve_warehouse(struct cli *cli, const char *what, const char *text, uint
 /* Resolves a warehouse name that was read from an input file. On failure, sets `error` and returns
  * false, so that the caller can report the error. Only a failure to read the list of warehouses is
  * also printed here. */
-bool warehouse_find_name(struct cli *cli, const char *name, uint32_t *warehouse,
-                         struct error *error);
+[[nodiscard]] bool warehouse_find_name(struct cli *cli, const char *name, uint32_t *warehouse,
+                                       struct error *error);
 /* Returns true if `name` also matches a warehouse other than `warehouse`, ignoring case. Call this
  * only after a name has been looked up. */
 bool warehouse_name_matches_other(const char *name, uint32_t warehouse);

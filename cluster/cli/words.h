@@ -21,7 +21,7 @@ struct words {
 
 /* Splits `line` in place. The words point into `line`, which must outlive them. Returns false and
  * sets `error` if the line is malformed. */
-bool words_split(struct words *words, char *line, struct error *error);
+[[nodiscard]] bool words_split(struct words *words, char *line, struct error *error);
 void words_free(struct words *words);
 
 #endif

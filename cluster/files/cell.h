@@ -26,11 +26,12 @@ enum decimal_mark { DECIMAL_UNKNOWN, DECIMAL_POINT, DECIMAL_COMMA };
 
 /* Parses an integer such as 12, -12, (12), 12-, 12.0, 1.2E+01, 1,200.00 or 1 200. Rejects 1,000 and
  * 1.000, which may mean one or a thousand. Also rejects 1.2E+05, which may have lost digits. */
-bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, struct error *error);
+[[nodiscard]] bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number,
+                               struct error *error);
 
 /* Like cell_number, but a known `mark` decides what 1,000 and 1.000 mean. */
-bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
-                      int64_t *number, struct error *error);
+[[nodiscard]] bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min,
+                                    int64_t max, int64_t *number, struct error *error);
 
 /* A number that may have a fraction: whole + millionths / 1,000,000. */
 struct decimal {
@@ -41,8 +42,8 @@ struct decimal {
 
 /* Like cell_number_with, but accepts a fraction, which it rounds to the nearest millionth. The
  * range applies to the whole part. */
-bool cell_decimal(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
-                  struct decimal *number, struct error *error);
+[[nodiscard]] bool cell_decimal(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
+                                struct decimal *number, struct error *error);
 
 /* Returns true for an amount above 0, with any currency symbol and any decimal mark. */
 bool cell_is_positive(struct bytes cell);
@@ -60,12 +61,12 @@ enum notation {
 enum notation cell_notation(struct bytes cell);
 
 /* Fails if the cell holds a formula error, such as #N/A, or CELL_UNCALCULATED. */
-bool cell_check_formula(struct bytes cell, struct error *error);
+[[nodiscard]] bool cell_check_formula(struct bytes cell, struct error *error);
 
 /* Validates a SKU or another id, which must be at most LIMIT_ID_BYTES bytes of UTF-8. Unless
  * `exact` is true, also rejects ids that a program has evidently treated as a number or a
  * formula, such as 536366.0, 5.36E+05, #NAME?, '00417 and ="00417". */
-bool cell_id(struct bytes cell, bool exact, struct error *error);
+[[nodiscard]] bool cell_id(struct bytes cell, bool exact, struct error *error);
 
 /* Returns true for an apostrophe followed by digits, such as '00417. The apostrophe makes a
  * spreadsheet program keep the digits as text. */

@@ -19,10 +19,11 @@
  * been set. Also rejects a local time that occurs twice or never because the clocks change, and
  * any local time if TZ is not a known zone.
  */
-bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error);
+[[nodiscard]] bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error);
 
 /* Like cell_time, but accepts every local time; see local_time_check. */
-bool cell_time_readings(struct bytes cell, struct time_readings *out, struct error *error);
+[[nodiscard]] bool cell_time_readings(struct bytes cell, struct time_readings *out,
+                                      struct error *error);
 
 /* The process-wide rule for reading an ambiguous date such as 01/02/2026. */
 enum date_order { DATE_ORDER_UNKNOWN, DATE_ORDER_DAY_FIRST, DATE_ORDER_MONTH_FIRST };
@@ -32,9 +33,9 @@ enum date_order cell_time_date_order(void);
 /* Sets the time zone of the process, which applies to times that are parsed without a zone and to
  * all printed times. `zone` is UTC, an offset such as +08:00, or a name such as Asia/Shanghai. Call
  * this before starting any thread. */
-bool cell_time_set_zone(const char *zone, struct error *error);
+[[nodiscard]] bool cell_time_set_zone(const char *zone, struct error *error);
 
 /* Parses a duration of at least 1 ms, such as 30m, 1h30m or 7d. A bare number means seconds. */
-bool cell_duration(struct bytes cell, int64_t *span_ms, struct error *error);
+[[nodiscard]] bool cell_duration(struct bytes cell, int64_t *span_ms, struct error *error);
 
 #endif

@@ -22,17 +22,19 @@ struct output_file {
 
 /* Opens the file. On failure, returns false with an error that names the file, and leaves nothing
  * to close. */
-bool output_file_open(struct output_file *output, const char *path, struct error *error);
+[[nodiscard]] bool output_file_open(struct output_file *output, const char *path,
+                                    struct error *error);
 /* Compresses everything that is written with gzip. Call it before the first write. On failure,
  * abandons the file and returns false. */
-bool output_file_compress(struct output_file *output, struct error *error);
+[[nodiscard]] bool output_file_compress(struct output_file *output, struct error *error);
 /* Syncs, closes and renames the file. On failure, removes the temporary file and returns false. */
-bool output_file_finish(struct output_file *output, struct error *error);
+[[nodiscard]] bool output_file_finish(struct output_file *output, struct error *error);
 /* Closes the file and removes the temporary file. */
 void output_file_abandon(struct output_file *output);
 
 /* Writes a whole file in one call. `umask_bits` is the umask with which the file is created, so the
  * file never has wider permissions. */
-bool output_file_write(const char *path, struct bytes text, mode_t umask_bits, struct error *error);
+[[nodiscard]] bool output_file_write(const char *path, struct bytes text, mode_t umask_bits,
+                                     struct error *error);
 
 #endif

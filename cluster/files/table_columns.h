@@ -114,8 +114,9 @@ void column_map_merge(struct buffer *kept, const char *earlier, const char *late
 
 /* Checks the syntax of --map, and that at least one layout has all the mapped columns. `layouts` is
  * NULL-terminated. */
-bool column_choices_check(const struct column_choices *choices,
-                          const struct table_layout *const *layouts, struct error *error);
+[[nodiscard]] bool column_choices_check(const struct column_choices *choices,
+                                        const struct table_layout *const *layouts,
+                                        struct error *error);
 
 struct column_places columns_find(const struct table_column *columns,
                                   const struct column_choices *choices, struct column_names names);
@@ -131,8 +132,8 @@ struct layout_match layouts_match(const struct table_layout *const *layouts,
                                   const struct column_choices *choices, struct column_names names);
 /* Returns false if the match is ambiguous, because it has a rival or a column matches two cells.
  * The error tells the user how to choose. */
-bool layout_match_check(const struct layout_match *match, struct column_names names,
-                        struct error *error);
+[[nodiscard]] bool layout_match_check(const struct layout_match *match, struct column_names names,
+                                      struct error *error);
 /* Adds to `remedies` the --map or --ignore options that would supply the missing columns, or
  * resolve the ambiguity. */
 void layout_match_offer(const struct layout_match *match, struct column_names names,

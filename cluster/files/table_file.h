@@ -148,14 +148,15 @@ struct bytes table_file_text(const struct table_file *file, size_t column);
  * is trimmed. */
 struct bytes table_file_free_text(const struct table_file *file, size_t column);
 /* Fails if the cell is not UTF-8, and suggests an encoding. */
-bool table_file_check_encoding(const struct table_file *file, size_t column, struct error *error);
+[[nodiscard]] bool table_file_check_encoding(const struct table_file *file, size_t column,
+                                             struct error *error);
 /* Returns true if the cell is empty or holds a null marker such as NULL. Null markers are read as
  * ordinary ids in three cases: if exact_ids is set, if the file is JSON Lines, or if `holdfast
  * export` wrote the file. */
 bool table_file_lacks_id(const struct table_file *file, size_t column);
 /* Reads a SKU or another id (see cell_id). It is an error if the cell lacks one. */
-bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
-                   struct error *error);
+[[nodiscard]] bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
+                                 struct error *error);
 /* Sets `cells` to the cells that form the SKU, and returns their number. There are several with
  * --map sku=A+B. */
 #define SKU_CELLS_MAX 5
@@ -165,21 +166,21 @@ size_t table_file_sku_cells(const struct table_file *file, size_t column,
  * empty cells from its first cell. The result is valid until the next call. */
 struct bytes table_file_row_name(const struct table_file *file, size_t column);
 /* Reads an integer (see cell_number). An empty cell is an error. */
-bool table_file_number(const struct table_file *file, size_t column, int64_t min, int64_t max,
-                       int64_t *number, struct error *error);
+[[nodiscard]] bool table_file_number(const struct table_file *file, size_t column, int64_t min,
+                                     int64_t max, int64_t *number, struct error *error);
 /* Returns true if the cell is a workbook's date whose format has no day, such as Dec-26. */
 bool table_file_shows_month(const struct table_file *file, size_t column);
 /* Returns true if the cell is a merged cell that begins in a row above. */
 bool table_file_is_repeated(const struct table_file *file, size_t column);
 /* Like table_file_number, but refuses a merged cell that begins in a row above, because its units
  * would count twice. */
-bool table_file_quantity(const struct table_file *file, size_t column, int64_t min, int64_t max,
-                         int64_t *number, struct error *error);
+[[nodiscard]] bool table_file_quantity(const struct table_file *file, size_t column, int64_t min,
+                                       int64_t max, int64_t *number, struct error *error);
 /* Returns the decimal mark that applies to the cell. */
 enum decimal_mark table_file_decimal_mark(const struct table_file *file, size_t column);
 /* Reads a timestamp (see cell_time). */
-bool table_file_time(const struct table_file *file, size_t column, int64_t *time_ms,
-                     struct error *error);
+[[nodiscard]] bool table_file_time(const struct table_file *file, size_t column, int64_t *time_ms,
+                                   struct error *error);
 /* Sets an error about a value that the caller rejects. The formatted text follows a prefix such as
  * `FILE: line 5: sku "MUG"`. Returns false. */
 bool table_file_refuse(const struct table_file *file, size_t column, struct error *error,

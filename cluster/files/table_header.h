@@ -22,18 +22,18 @@ struct table_header {
 
 /* Finds the header in `text`. `layouts` is NULL-terminated. On failure, *header describes the line
  * that came closest. */
-bool table_header_find(struct bytes text, const struct table_layout *const *layouts,
-                       const struct column_choices *choices, struct table_header *header,
-                       struct error *error);
+[[nodiscard]] bool table_header_find(struct bytes text, const struct table_layout *const *layouts,
+                                     const struct column_choices *choices,
+                                     struct table_header *header, struct error *error);
 /* Builds a header from the comma-separated list `names`, for a text that has no header line. */
-bool table_header_make(const char *names, struct bytes text,
-                       const struct table_layout *const *layouts,
-                       const struct column_choices *choices, struct table_header *header,
-                       struct error *error);
+[[nodiscard]] bool table_header_make(const char *names, struct bytes text,
+                                     const struct table_layout *const *layouts,
+                                     const struct column_choices *choices,
+                                     struct table_header *header, struct error *error);
 /* Builds a header from the member names of the first object of a JSON Lines file. */
-bool table_header_of_object(struct column_names names, struct bytes line,
-                            const struct table_layout *const *layouts,
-                            const struct column_choices *choices, struct table_header *header,
-                            struct error *error);
+[[nodiscard]] bool table_header_of_object(struct column_names names, struct bytes line,
+                                          const struct table_layout *const *layouts,
+                                          const struct column_choices *choices,
+                                          struct table_header *header, struct error *error);
 
 #endif

@@ -36,7 +36,8 @@ bool xlsx_sheet_is_hidden(const struct xlsx *xlsx, size_t sheet);
 enum xlsx_reading { XLSX_READ_GLANCE, XLSX_READ_ALL };
 
 /* Selects a sheet, so that xlsx_read starts at its first row. */
-bool xlsx_select(struct xlsx *xlsx, size_t sheet, enum xlsx_reading reading, struct error *error);
+[[nodiscard]] bool xlsx_select(struct xlsx *xlsx, size_t sheet, enum xlsx_reading reading,
+                               struct error *error);
 /* A text_source that reads the selected sheet. `user` is the workbook. */
 long xlsx_read(void *user, void *into, size_t size, struct error *error);
 

@@ -35,19 +35,22 @@ struct xlsx_part *xlsx_part_open(struct xlsx_archive *archive, const char *path,
                                  const struct xml_handlers *handlers, void *user,
                                  struct error *error);
 /* Parses the next block. */
-bool xlsx_part_step(struct xlsx_part *part, bool *is_done, struct error *error);
+[[nodiscard]] bool xlsx_part_step(struct xlsx_part *part, bool *is_done, struct error *error);
 void xlsx_part_close(struct xlsx_part *part); /* accepts NULL */
 
 /* Opens, parses and closes a part. */
-bool xlsx_part_parse(struct xlsx_archive *archive, const char *path,
-                     const struct xml_handlers *handlers, void *user, struct error *error);
+[[nodiscard]] bool xlsx_part_parse(struct xlsx_archive *archive, const char *path,
+                                   const struct xml_handlers *handlers, void *user,
+                                   struct error *error);
 /* Like xlsx_part_parse, but succeeds if `path` is empty or the archive has no such part. */
-bool xlsx_part_parse_optional(struct xlsx_archive *archive, const char *path,
-                              const struct xml_handlers *handlers, void *user, struct error *error);
+[[nodiscard]] bool xlsx_part_parse_optional(struct xlsx_archive *archive, const char *path,
+                                            const struct xml_handlers *handlers, void *user,
+                                            struct error *error);
 /* Like xlsx_part_parse, for a part that will be parsed again later. The bytes of this first pass
  * are not deducted from the expansion limit, so the part counts only once. */
-bool xlsx_part_preview(struct xlsx_archive *archive, const char *path,
-                       const struct xml_handlers *handlers, void *user, struct error *error);
+[[nodiscard]] bool xlsx_part_preview(struct xlsx_archive *archive, const char *path,
+                                     const struct xml_handlers *handlers, void *user,
+                                     struct error *error);
 
 /* ---- relationships, through which one part names others ---- */
 

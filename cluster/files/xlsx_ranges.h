@@ -24,8 +24,8 @@ struct xlsx_ranges {
     struct buffer totals;
 };
 
-bool xlsx_ranges_read(struct xlsx_ranges *ranges, struct xlsx_archive *archive,
-                      const char *sheet_path, struct error *error);
+[[nodiscard]] bool xlsx_ranges_read(struct xlsx_ranges *ranges, struct xlsx_archive *archive,
+                                    const char *sheet_path, struct error *error);
 bool xlsx_ranges_is_total(const struct xlsx_ranges *ranges, uint64_t row, size_t column);
 void xlsx_ranges_free(struct xlsx_ranges *ranges); /* leaves it empty */
 

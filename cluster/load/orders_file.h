@@ -28,11 +28,12 @@ struct orders {
 
 /* Reads a file of orders. `path` is as for table_file_open. On failure, there is nothing to
  * free. */
-bool orders_read_file(struct orders *orders, const char *path, const struct table_form *form,
-                      struct error *error);
+[[nodiscard]] bool orders_read_file(struct orders *orders, const char *path,
+                                    const struct table_form *form, struct error *error);
 /* Like orders_read_file, but reads from `source`. `name` is the file name in error messages. */
-bool orders_read(struct orders *orders, text_source source, void *user, const char *name,
-                 const struct table_form *form, struct error *error);
+[[nodiscard]] bool orders_read(struct orders *orders, text_source source, void *user,
+                               const char *name, const struct table_form *form,
+                               struct error *error);
 void orders_free(struct orders *orders);
 
 #endif

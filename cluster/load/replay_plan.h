@@ -45,7 +45,8 @@ struct replay_plan {
 /* Computes the plan. Fails if an order has more than LIMIT_LINES SKUs or a sum exceeds
  * LIMIT_QUANTITY, because the ledger would refuse the command. On failure, there is nothing to
  * free. */
-bool replay_plan_make(struct replay_plan *plan, const struct orders *orders, struct error *error);
+[[nodiscard]] bool replay_plan_make(struct replay_plan *plan, const struct orders *orders,
+                                    struct error *error);
 void replay_plan_free(struct replay_plan *plan);
 
 #endif

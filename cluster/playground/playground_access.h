@@ -19,8 +19,8 @@ struct playground_access {
 };
 
 /* Creates the token file if it is missing, and reads it. */
-bool playground_access_prepare(struct playground_access *admin, const char *directory,
-                               struct error *error);
+[[nodiscard]] bool playground_access_prepare(struct playground_access *admin, const char *directory,
+                                             struct error *error);
 
 /* These append the options that enable access control on a node and on the gateway. */
 void playground_access_append_node(const struct playground_access *admin, struct buffer *options);

@@ -23,8 +23,8 @@ struct playground_detach {
 bool playground_detach_fork(struct playground_detach *detach, struct cli *cli);
 
 /* Writes the pid file and opens the log. */
-bool playground_detach_prepare(struct playground_detach *detach, const char *directory,
-                               struct error *error);
+[[nodiscard]] bool playground_detach_prepare(struct playground_detach *detach,
+                                             const char *directory, struct error *error);
 
 /* Detaches from the terminal, redirects further output to the log, and lets the parent exit. */
 void playground_detach_finish(struct playground_detach *detach);

@@ -35,16 +35,18 @@ struct playground_directory {
  * entry, `layout` holds the values from the command line. If the directory has a recorded layout,
  * those values must agree with it. The recorded layout is then copied into `layout`. Fails if
  * another playground is running in the directory. */
-bool playground_directory_open(struct playground_directory *directory, const char *given,
-                               struct playground_layout *layout, struct error *error);
+[[nodiscard]] bool playground_directory_open(struct playground_directory *directory,
+                                             const char *given, struct playground_layout *layout,
+                                             struct error *error);
 
 /* Returns true if `given`, which may be NULL, holds an earlier playground with the file `name`. */
 bool playground_directory_has(const char *given, const char *name);
 
 /* Records the layout in a new directory. Call this only after the ports have been checked, so that
  * the user can retry with other ports if the check fails. */
-bool playground_directory_save_layout(const struct playground_directory *directory,
-                                      const struct playground_layout *layout, struct error *error);
+[[nodiscard]] bool playground_directory_save_layout(const struct playground_directory *directory,
+                                                    const struct playground_layout *layout,
+                                                    struct error *error);
 
 /* Unlocks the directory, and removes it if it is temporary. Reports a failure on stderr. */
 void playground_directory_close(const struct playground_directory *directory);

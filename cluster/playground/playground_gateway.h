@@ -25,8 +25,9 @@ void playground_gateway_init(struct playground_gateway *gateway, const char *dir
 
 /* Writes the start script, with `options` added to the command line. Also creates the configuration
  * file if it is missing. */
-bool playground_gateway_prepare(const struct playground_gateway *gateway, const char *program,
-                                const char *endpoints, struct bytes options, struct error *error);
+[[nodiscard]] bool playground_gateway_prepare(const struct playground_gateway *gateway,
+                                              const char *program, const char *endpoints,
+                                              struct bytes options, struct error *error);
 
 /* Returns true if the gateway's health check succeeds. `timeout_ms` applies separately to
  * connecting, sending and receiving. */

@@ -30,7 +30,8 @@ void playground_endpoints(const struct playground_node *nodes, int count, struct
 
 /* Creates the data directory and writes the start script. `options` has the form " --name value",
  * and is appended to the node's own options. */
-bool playground_node_prepare(const struct playground_node *node, const char *holdfastd,
-                             struct bytes options, struct error *error);
+[[nodiscard]] bool playground_node_prepare(const struct playground_node *node,
+                                           const char *holdfastd, struct bytes options,
+                                           struct error *error);
 
 #endif

@@ -9,8 +9,10 @@
 #include "playground_directory.h"
 
 /* Checks that all ports of the nodes, two per node, are valid port numbers. */
-bool playground_ports_in_range(const struct playground_layout *layout, struct error *error);
+[[nodiscard]] bool playground_ports_in_range(const struct playground_layout *layout,
+                                             struct error *error);
 /* Checks that the ports of the nodes, and of the gateway if there is one, can be bound. */
-bool playground_ports_are_free(const struct playground_layout *layout, struct error *error);
+[[nodiscard]] bool playground_ports_are_free(const struct playground_layout *layout,
+                                             struct error *error);
 
 #endif

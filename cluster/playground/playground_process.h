@@ -35,10 +35,11 @@ void playground_process_free(struct playground_process *process);
 
 /* Writes the start script. `command_line` is the program and its arguments, already quoted for the
  * shell. */
-bool playground_process_write_script(const struct playground_process *process,
-                                     struct bytes command_line, struct error *error);
+[[nodiscard]] bool playground_process_write_script(const struct playground_process *process,
+                                                   struct bytes command_line, struct error *error);
 /* Runs the start script in a child process, which is killed if the calling process exits. */
-bool playground_process_start(struct playground_process *process, struct error *error);
+[[nodiscard]] bool playground_process_start(struct playground_process *process,
+                                            struct error *error);
 
 /* Appends the last lines of the process's log, each indented and with a newline. Appends nothing if
  * the log is empty. */

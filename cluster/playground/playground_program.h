@@ -10,7 +10,7 @@ enum playground_program { PLAYGROUND_HOLDFASTD, PLAYGROUND_GATEWAY };
 
 /* Stores the absolute path of an executable in `program`. Uses `given` if it is not NULL. Otherwise
  * searches the directory of the running program, then the build tree, then the PATH. */
-bool playground_find_program(enum playground_program which, const char *given,
-                             char program[PATH_MAX], struct error *error);
+[[nodiscard]] bool playground_find_program(enum playground_program which, const char *given,
+                                           char program[PATH_MAX], struct error *error);
 
 #endif

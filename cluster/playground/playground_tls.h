@@ -16,11 +16,11 @@
 
 /* Creates the CA and the node certificate if they are missing, and appends a node's TLS options to
  * `options`. Stores the path of the CA certificate, which clients need, in `authority`. */
-bool playground_tls_prepare(const char *directory, char authority[PATH_MAX], struct buffer *options,
-                            struct error *error);
+[[nodiscard]] bool playground_tls_prepare(const char *directory, char authority[PATH_MAX],
+                                          struct buffer *options, struct error *error);
 /* Creates the gateway's certificate if it is missing, and appends the gateway's TLS options. The
  * gateway also accepts plaintext clients. Call this after playground_tls_prepare. */
-bool playground_tls_append_gateway(const char *directory, struct buffer *options,
-                                   struct error *error);
+[[nodiscard]] bool playground_tls_append_gateway(const char *directory, struct buffer *options,
+                                                 struct error *error);
 
 #endif

@@ -54,8 +54,9 @@ struct expiry_worker {
 int64_t expiry_now_ms(void);
 
 /* Asks the order service about the order. Returns false and sets `error` without a valid answer. */
-bool expiry_ask(struct order_service_connection *connection, const hf_order *order, bool is_late,
-                int64_t timeout_ms, struct expiry_answer *answer, struct error *error);
+[[nodiscard]] bool expiry_ask(struct order_service_connection *connection, const hf_order *order,
+                              bool is_late, int64_t timeout_ms, struct expiry_answer *answer,
+                              struct error *error);
 
 /* Checks the order's hold, unless its expiry time is no longer `expires_at_ms`. Blocks until the
  * check has finished. Logs a warning if the outcome needs attention. */

@@ -30,8 +30,8 @@ bool late_payment_has_expired_units(const hf_order *order);
 bool late_payment_is_expired(const hf_order *order);
 
 /* Lowers *window_ms to the time for which the ledger safely remembers a decision. */
-bool late_payment_limit_window(hf_client *client, const hf_call_options *options,
-                               int64_t *window_ms, struct error *error);
+[[nodiscard]] bool late_payment_limit_window(hf_client *client, const hf_call_options *options,
+                                             int64_t *window_ms, struct error *error);
 
 /* Confirms the order with `reacquire`. Returns a negative verdict if the call should be repeated.
  * Otherwise only a new read shows the order's state, because the verdict may be a replay. Sets

@@ -26,7 +26,7 @@ struct expiry_answer {
 /* Appends the question about this order. `is_late` says that its hold has expired. */
 void expiry_question_write(struct buffer *out, const hf_order *order, bool is_late);
 /* Parses the answer about `order_id`. Returns false and sets `error` if it is invalid. */
-bool expiry_answer_parse(struct bytes body, const char *order_id, struct expiry_answer *answer,
-                         struct error *error);
+[[nodiscard]] bool expiry_answer_parse(struct bytes body, const char *order_id,
+                                       struct expiry_answer *answer, struct error *error);
 
 #endif

@@ -20,7 +20,7 @@ struct order_service_connection;
 
 /* Checks that the text is an http:// or https:// URL without a password. The error does not quote
  * the URL. */
-bool order_service_check_url(const char *url, struct error *error);
+[[nodiscard]] bool order_service_check_url(const char *url, struct error *error);
 bool order_service_url_has_tls(const char *url);
 
 /* Loads libcurl and the token. Does not connect. Returns
@@ -48,7 +48,8 @@ void order_service_give_back(struct order_service_connection *connection);
 
 /* Posts the question and appends the response body to `answer`. Returns false and sets `error`
  * unless a complete response with status 200 arrives within the timeout, which must be positive. */
-bool order_service_ask(struct order_service_connection *connection, struct bytes question,
-                       int64_t timeout_ms, struct buffer *answer, struct error *error);
+[[nodiscard]] bool order_service_ask(struct order_service_connection *connection,
+                                     struct bytes question, int64_t timeout_ms,
+                                     struct buffer *answer, struct error *error);
 
 #endif

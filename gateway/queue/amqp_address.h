@@ -6,6 +6,7 @@
 
 /* Returns false if the URL is invalid. The caller must free the address with broker_address_free in
  * either case. */
-bool amqp_address_parse(struct broker_address *address, const char *url, struct error *error);
+[[nodiscard]] bool amqp_address_parse(struct broker_address *address, const char *url,
+                                      struct error *error);
 
 #endif

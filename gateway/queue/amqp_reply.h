@@ -11,10 +11,10 @@ bool amqp_fail(struct error *error, const char *what, int status);
 bool amqp_fail_closed(struct error *error, const char *what, const amqp_method_t *method);
 
 /* Returns true if the reply indicates success. Otherwise sets `error`. */
-bool amqp_check_reply(struct error *error, const char *what, amqp_rpc_reply_t reply);
+[[nodiscard]] bool amqp_check_reply(struct error *error, const char *what, amqp_rpc_reply_t reply);
 /* Like amqp_check_reply, for the last request on the connection. `kind` and `name` identify the
  * object in the error message, as in "queue holdfast.events". */
-bool amqp_check_last(amqp_connection_state_t connection, const char *kind, const char *name,
-                     struct error *error);
+[[nodiscard]] bool amqp_check_last(amqp_connection_state_t connection, const char *kind,
+                                   const char *name, struct error *error);
 
 #endif

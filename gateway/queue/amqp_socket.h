@@ -6,7 +6,7 @@
 #include "broker.h"
 
 /* Creates the socket and connects it. The connection owns the socket. */
-bool amqp_socket_connect(amqp_connection_state_t connection, const struct broker_address *address,
-                         struct error *error);
+[[nodiscard]] bool amqp_socket_connect(amqp_connection_state_t connection,
+                                       const struct broker_address *address, struct error *error);
 
 #endif

@@ -115,13 +115,15 @@ bool broker_expires_deliveries(const struct broker *broker);
 /* Sets *has_published if any gateway has published changes to this broker before. The broker
  * keeps a marker for this purpose, which survives even if the messages in topology->queue are
  * lost. Call this only on a connection that publishes changes. */
-bool broker_has_published(struct broker *broker, const struct broker_topology *topology,
-                          bool *has_published, struct error *error);
+[[nodiscard]] bool broker_has_published(struct broker *broker,
+                                        const struct broker_topology *topology, bool *has_published,
+                                        struct error *error);
 /* Creates the marker for broker_has_published. Does nothing on brokers where the published changes
  * themselves serve as the marker. If the user lacks permission, the error's kind is
  * ERROR_PRECONDITION and the connection remains usable. */
-bool broker_mark_published(struct broker *broker, const struct broker_topology *topology,
-                           struct error *error);
+[[nodiscard]] bool broker_mark_published(struct broker *broker,
+                                         const struct broker_topology *topology,
+                                         struct error *error);
 
 /* Closes the connection. If it was still intact, earlier acknowledgements have reached the broker
  * when this returns. Accepts NULL. */
@@ -171,26 +173,27 @@ struct broker_outgoing_message {
 
 /* Publishes a message. It is not safely stored until broker_confirm returns BROKER_DONE. The broker
  * may discard a message that matches no binding. */
-bool broker_publish(struct broker *broker, const struct broker_outgoing_message *post,
-                    struct error *error);
+[[nodiscard]] bool broker_publish(struct broker *broker, const struct broker_outgoing_message *post,
+                                  struct error *error);
 /* Publishes a copy of a received message to an existing dead-letter queue, with `why` in a
  * header. */
-bool broker_dead_letter(struct broker *broker, const struct broker_message *message,
-                        const char *queue, const char *why, struct error *error);
+[[nodiscard]] bool broker_dead_letter(struct broker *broker, const struct broker_message *message,
+                                      const char *queue, const char *why, struct error *error);
 /* Waits for publisher confirms. Returns BROKER_DONE once all published messages are stored. Returns
  * BROKER_TIMED_OUT if some are still pending after timeout_ms; call it again in that case. */
 enum broker_outcome broker_confirm(struct broker *broker, int timeout_ms, struct error *error);
 
 /* Acknowledges the message with this number and all earlier ones. */
-bool broker_acknowledge(struct broker *broker, uint64_t number, struct error *error);
+[[nodiscard]] bool broker_acknowledge(struct broker *broker, uint64_t number, struct error *error);
 
 /* Returns true if broker_acknowledge_one is available. Such a broker limits the number of
  * unacknowledged messages, and refuses a number that was already acknowledged. */
 bool broker_acknowledges_singly(const struct broker *broker);
-bool broker_acknowledge_one(struct broker *broker, uint64_t number, struct error *error);
+[[nodiscard]] bool broker_acknowledge_one(struct broker *broker, uint64_t number,
+                                          struct error *error);
 
 /* Keeps the connection alive. Call this regularly whenever several seconds may pass without a call
  * to broker_receive or broker_confirm. */
-bool broker_keep_alive(struct broker *broker, struct error *error);
+[[nodiscard]] bool broker_keep_alive(struct broker *broker, struct error *error);
 
 #endif

@@ -10,8 +10,8 @@
 /* Parses `url` into `address`. `port_suffix` is the default port with its colon, such as ":9092".
  * Returns false if the URL is invalid. The caller must free the address with broker_address_free in
  * either case. */
-bool broker_url_parse(struct broker_address *address, const char *url, const char *port_suffix,
-                      struct error *error);
+[[nodiscard]] bool broker_url_parse(struct broker_address *address, const char *url,
+                                    const char *port_suffix, struct error *error);
 
 /* Decodes percent escapes, such as %40 for @. The caller frees the result. Returns NULL if an
  * escape is malformed or is %00. */

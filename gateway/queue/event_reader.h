@@ -42,8 +42,9 @@ struct event {
 
 /* Parses a message into `event`. Returns false and sets `error` if the message is unreadable. In
  * that case, `event` need not be freed. */
-bool event_read(struct event *event, const struct event_rows *rows,
-                const struct event_source *source, struct bytes body, struct error *error);
+[[nodiscard]] bool event_read(struct event *event, const struct event_rows *rows,
+                              const struct event_source *source, struct bytes body,
+                              struct error *error);
 void event_free(struct event *event);
 
 /* Reads the lines with the keys of the event's row. If `like` is not NULL, that row supplies the

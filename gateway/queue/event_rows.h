@@ -107,15 +107,15 @@ struct event_rows {
 
 /* Loads the default rows and then, unless `path` is NULL, the file. Returns false if the file is
  * unreadable or has an invalid line. */
-bool event_rows_read(struct event_rows *rows, const char *path, struct error *error);
+[[nodiscard]] bool event_rows_read(struct event_rows *rows, const char *path, struct error *error);
 void event_rows_free(struct event_rows *rows);
 
 /* Finds a row by its routing key, queue or event name. Returns NULL if none matches. */
 const struct event_row *event_rows_find(const struct event_rows *rows, const char *name);
 
 /* Parses "sellable", "damaged" or "inspection". Also accepts "discard" if `discard` is not NULL. */
-bool event_condition_read(const char *text, hf_v1_condition *condition, bool *discard,
-                          struct error *error);
+[[nodiscard]] bool event_condition_read(const char *text, hf_v1_condition *condition, bool *discard,
+                                        struct error *error);
 
 /* Compares names regardless of case, underscores and hyphens, so that ORDER_ID, orderId and
  * order-id are equal. */

@@ -71,11 +71,11 @@ void worker_pause(struct worker *worker, uint64_t ms);
 /* Waits until `broker` has confirmed all published messages. `other` is a second connection to
  * keep alive during the wait, or NULL. Returns false if a connection is lost. Once the gateway
  * is stopping, also returns false after BROKER_TIMEOUT_MS. */
-bool worker_confirm(struct worker *worker, struct broker *broker, struct broker *other,
-                    struct error *error);
+[[nodiscard]] bool worker_confirm(struct worker *worker, struct broker *broker,
+                                  struct broker *other, struct error *error);
 
 /* The `serve` functions of the two workers. */
-bool intake_serve(struct worker *worker, struct error *error);
-bool feed_serve(struct worker *worker, struct error *error);
+[[nodiscard]] bool intake_serve(struct worker *worker, struct error *error);
+[[nodiscard]] bool feed_serve(struct worker *worker, struct error *error);
 
 #endif

@@ -21,16 +21,18 @@ struct store_note {
 };
 
 /* Writes the notes and the checker options to test.edn. */
-bool store_write_test(const char *directory, const struct store_note *notes, uint32_t count,
-                      const struct check_options *options, struct error *error);
+[[nodiscard]] bool store_write_test(const char *directory, const struct store_note *notes,
+                                    uint32_t count, const struct check_options *options,
+                                    struct error *error);
 /* Reads the checker options from test.edn, and uses the defaults for missing ones. Stores the run's
  * :name in *name, which the caller frees. If there is no test.edn, returns the default options and
  * uses `directory` as the name. */
-bool store_read_test(const char *directory, struct check_options *options, char **name,
-                     struct error *error);
+[[nodiscard]] bool store_read_test(const char *directory, struct check_options *options,
+                                   char **name, struct error *error);
 
 /* Writes results.edn, the timeline and the plots. */
-bool store_write_results(const char *directory, const char *name, const struct history *history,
-                         const struct analysis *analysis, struct error *error);
+[[nodiscard]] bool store_write_results(const char *directory, const char *name,
+                                       const struct history *history,
+                                       const struct analysis *analysis, struct error *error);
 
 #endif

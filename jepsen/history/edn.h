@@ -57,7 +57,7 @@ struct edn {
 };
 
 /* Parses an input that contains exactly one value. That value becomes node 0. */
-bool edn_parse(struct edn *edn, struct bytes input, struct error *error);
+[[nodiscard]] bool edn_parse(struct edn *edn, struct bytes input, struct error *error);
 void edn_free(struct edn *edn);
 
 static inline const struct edn_node *edn_at(const struct edn *edn, uint32_t node)

@@ -340,8 +340,8 @@ struct event_reader {
 };
 /* Parses one line. Returns false and sets `error` if the line is not a valid event. Unknown keys
  * are ignored. */
-bool event_read(struct event_reader *reader, struct bytes line, struct event *event,
-                struct error *error);
+[[nodiscard]] bool event_read(struct event_reader *reader, struct bytes line, struct event *event,
+                              struct error *error);
 void event_reader_free(struct event_reader *reader);
 
 #endif

@@ -29,9 +29,9 @@ int64_t recorder_add(struct recorder *recorder, struct event event);
 /* Returns the current time in nanoseconds since recorder_open. */
 int64_t recorder_now_ns(const struct recorder *recorder);
 bool recorder_flush(struct recorder *recorder);
-bool recorder_failed(struct recorder *recorder, struct error *error);
+[[nodiscard]] bool recorder_failed(struct recorder *recorder, struct error *error);
 /* Writes the buffered events, syncs the file and frees the recorder. Returns false on an I/O
  * error. */
-bool recorder_close(struct recorder *recorder, struct error *error);
+[[nodiscard]] bool recorder_close(struct recorder *recorder, struct error *error);
 
 #endif

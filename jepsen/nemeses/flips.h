@@ -10,6 +10,6 @@
 
 /* Inverts the bits of `mask` in the byte at offset `at`, and syncs the file. A file that no
  * longer exists is not an error. */
-bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error);
+[[nodiscard]] bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error);
 
 #endif

@@ -42,12 +42,12 @@ void member_plan_join(struct member_plan *plan);
 void member_plan_leave(struct member_plan *plan, uint32_t id);
 /* Works on the plan until `until` steps are done or about `timeout_ms` has passed. A timeout is not
  * an error. */
-bool member_plan_advance(struct nemesis_context *context, struct member_plan *plan, uint32_t until,
-                         uint32_t timeout_ms, struct error *error);
+[[nodiscard]] bool member_plan_advance(struct nemesis_context *context, struct member_plan *plan,
+                                       uint32_t until, uint32_t timeout_ms, struct error *error);
 /* Time limit of member_plan_finish, which completes the plan after all faults have stopped. */
 #define MEMBER_PLAN_FINISH_MS 120000
-bool member_plan_finish(struct nemesis_context *context, struct member_plan *plan,
-                        struct error *error);
+[[nodiscard]] bool member_plan_finish(struct nemesis_context *context, struct member_plan *plan,
+                                      struct error *error);
 /* Writes the nodes that have left and joined, and the number of remaining steps (:open). Example:
  *   {:left ["n1"] :joined ["n4"] :open 1} */
 void member_plan_write(struct buffer *out, const struct nemesis_context *context,

@@ -18,7 +18,8 @@ struct certificates {
 };
 
 /* Creates the CA and a certificate that is valid for the addresses of hosts 1 to `host_count`. */
-bool certificates_make(struct certificates *certificates, const char *directory,
-                       const struct network *network, uint32_t host_count, struct error *error);
+[[nodiscard]] bool certificates_make(struct certificates *certificates, const char *directory,
+                                     const struct network *network, uint32_t host_count,
+                                     struct error *error);
 
 #endif

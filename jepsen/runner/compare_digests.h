@@ -27,6 +27,7 @@ struct digests_options {
 };
 
 /* Reads the digests, and stores the number of nodes that returned one in `responded`. */
-bool digests_read(const struct digests_options *options, uint32_t *responded, struct error *error);
+[[nodiscard]] bool digests_read(const struct digests_options *options, uint32_t *responded,
+                                struct error *error);
 
 #endif

@@ -15,8 +15,9 @@
  * Creates a run's directory and its parents, and stores its absolute path in `path`. `name`
  * identifies the workload and the nemeses (fault injectors), as in "orders-all".
  */
-bool directory_make(const char *store, const char *name, char path[PATH_MAX], struct error *error);
+[[nodiscard]] bool directory_make(const char *store, const char *name, char path[PATH_MAX],
+                                  struct error *error);
 /* Removes a directory recursively, without following symlinks. */
-bool directory_remove(const char *path, struct error *error);
+[[nodiscard]] bool directory_remove(const char *path, struct error *error);
 
 #endif

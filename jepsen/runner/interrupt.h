@@ -14,7 +14,7 @@
 
 /* Installs the signal handlers and clears any earlier interrupt. Call it once per process, before
  * creating threads. */
-bool interrupt_watch(struct error *error);
+[[nodiscard]] bool interrupt_watch(struct error *error);
 bool interrupt_received(void);
 /* Sleeps for `time_ms`, or until an interrupt arrives. Returns true if there has been an
  * interrupt. */

@@ -17,12 +17,12 @@ struct programs {
     char faketime[PATH_MAX];
 };
 
-bool programs_find(struct programs *programs, const struct chaos_options *options,
-                   struct error *error);
+[[nodiscard]] bool programs_find(struct programs *programs, const struct chaos_options *options,
+                                 struct error *error);
 /* Finds the nemeses that cannot run, because a library is missing or the cluster has too few
  * nodes. With `--nemesis all`, removes them from `options`. If such a nemesis was selected by
  * name, returns false. */
-bool programs_check_nemeses(struct chaos_options *options, const struct programs *programs,
-                            struct error *error);
+[[nodiscard]] bool programs_check_nemeses(struct chaos_options *options,
+                                          const struct programs *programs, struct error *error);
 
 #endif

@@ -53,8 +53,9 @@ struct chaos_catalogue {
     const struct nemesis *const *nemeses;
 };
 
-bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
-                         const struct chaos_catalogue *catalogue, struct error *error);
+[[nodiscard]] bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
+                                       const struct chaos_catalogue *catalogue,
+                                       struct error *error);
 /* Returns the nemeses from which the run's schedule is made. The result points into `options`. */
 struct schedule_choice chaos_options_choice(const struct chaos_options *options);
 void chaos_options_help(struct buffer *out);
@@ -70,7 +71,7 @@ void chaos_options_name(struct buffer *out, const struct chaos_options *options,
 
 /* Parses a duration such as 90, 90s, 2m, 1h30m or 500ms into milliseconds. Returns false if it is
  * malformed or not between `min_ms` and `max_ms`. */
-bool chaos_parse_duration(const char *text, int64_t min_ms, int64_t max_ms, int64_t *out_ms,
-                          struct error *error);
+[[nodiscard]] bool chaos_parse_duration(const char *text, int64_t min_ms, int64_t max_ms,
+                                        int64_t *out_ms, struct error *error);
 
 #endif

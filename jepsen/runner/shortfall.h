@@ -21,7 +21,7 @@ struct shortfall {
 };
 
 /* Reads the history file at `path`, which may still grow. Returns false if it cannot be read. */
-bool shortfall_find(struct shortfall *shortfall, const char *path,
-                    const struct check_options *options, struct error *error);
+[[nodiscard]] bool shortfall_find(struct shortfall *shortfall, const char *path,
+                                  const struct check_options *options, struct error *error);
 
 #endif

@@ -55,15 +55,16 @@ struct stage_options {
 
 /* Opens the stage and starts all nodes, without waiting for them to become healthy. Call
  * stage_close even if this fails. */
-bool stage_open(struct stage *stage, const struct stage_options *options, struct error *error);
+[[nodiscard]] bool stage_open(struct stage *stage, const struct stage_options *options,
+                              struct error *error);
 /* Returns the total over all readers. The load must not be running. */
 struct joining_reads stage_joining_reads(const struct stage *stage);
 /* Sends SIGTERM to all running nodes, so that their logs are complete. */
-bool stage_end_nodes(struct stage *stage, struct error *error);
+[[nodiscard]] bool stage_end_nodes(struct stage *stage, struct error *error);
 /* Closes the stage, and saves the contents of the nodes' disks in the run's directory as n1, n2 and
  * so on. */
 void stage_close(struct stage *stage);
 /* Deletes the disk contents that stage_close saved. */
-bool stage_remove_disks(const char *directory, struct error *error);
+[[nodiscard]] bool stage_remove_disks(const char *directory, struct error *error);
 
 #endif

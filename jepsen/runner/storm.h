@@ -55,6 +55,6 @@ enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, i
 enum storm_end storm_wait_healthy(struct storm *storm, bool ignore_interrupt, struct error *error);
 /* Terminates all nodes at the end of a run. Records :not-healthy for each node that had already
  * exited or that does not exit cleanly. */
-bool storm_end_nodes(struct storm *storm, struct error *error);
+[[nodiscard]] bool storm_end_nodes(struct storm *storm, struct error *error);
 
 #endif

@@ -25,18 +25,19 @@ struct disk {
 
 /* Creates the directory `path` and mounts a new disk there. The backing file exists briefly next to
  * `path`. */
-bool disk_open(struct disk *disk, const char *path, uint64_t bytes, struct error *error);
+[[nodiscard]] bool disk_open(struct disk *disk, const char *path, uint64_t bytes,
+                             struct error *error);
 /* Simulates a power cut. Unsynced data is lost, and processes that use the disk get EIO. */
-bool disk_cut_power(struct disk *disk, struct error *error);
+[[nodiscard]] bool disk_cut_power(struct disk *disk, struct error *error);
 /* Unmounts the disk. All files on it must be closed. Retries for a few seconds while the kernel
  * reports that the disk is busy. */
-bool disk_unmount(struct disk *disk, struct error *error);
-bool disk_mount(struct disk *disk, struct error *error);
+[[nodiscard]] bool disk_unmount(struct disk *disk, struct error *error);
+[[nodiscard]] bool disk_mount(struct disk *disk, struct error *error);
 /* Destroys the disk and removes its mount point. Does nothing if the disk is zeroed or closed. */
 void disk_close(struct disk *disk);
 
 /* Runs a program and waits for it to exit. `arguments` is NULL-terminated. Returns false if the
  * program fails, with the first line of its output in `error`. */
-bool disk_run_program(const char *const *arguments, struct error *error);
+[[nodiscard]] bool disk_run_program(const char *const *arguments, struct error *error);
 
 #endif

@@ -61,7 +61,7 @@ uint32_t network_host_count(const struct network *network);
 const char *network_address(const struct network *network, uint32_t host);
 /* Moves the calling thread into the host's namespace. Threads and processes that it creates
  * afterwards inherit the namespace. Safe to call between fork and exec. */
-bool network_enter(struct network *network, uint32_t host, struct error *error);
+[[nodiscard]] bool network_enter(struct network *network, uint32_t host, struct error *error);
 /* Replaces the faults of the link from `from` to `to`. The opposite direction is unaffected. The
  * old settings no longer apply once this returns. */
 void network_set_fault(struct network *network, uint32_t from, uint32_t to,

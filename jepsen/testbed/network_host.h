@@ -22,8 +22,8 @@ struct network_host {
 };
 
 /* Creates a host. Leaves the calling thread in the new host's namespace. */
-bool network_host_open(struct network_host *host, uint32_t number, uint32_t mtu,
-                       struct error *error);
+[[nodiscard]] bool network_host_open(struct network_host *host, uint32_t number, uint32_t mtu,
+                                     struct error *error);
 void network_host_close(struct network_host *host);
 
 #endif

@@ -87,41 +87,43 @@ void nodes_set_joining(struct nodes *nodes, uint32_t id);
 uint32_t nodes_joining(const struct nodes *nodes);
 
 /* Makes every later start of a node run this holdfastd. */
-bool nodes_set_program(struct nodes *nodes, const char *program, struct error *error);
+[[nodiscard]] bool nodes_set_program(struct nodes *nodes, const char *program, struct error *error);
 /* Starts the node's process. Use nodes_wait_healthy to wait until the node serves requests. */
-bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error);
+[[nodiscard]] bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error);
 /* Sends SIGKILL and waits for the node to exit. Does nothing if the node is not running. */
-bool nodes_kill(struct nodes *nodes, uint32_t id, struct error *error);
+[[nodiscard]] bool nodes_kill(struct nodes *nodes, uint32_t id, struct error *error);
 /* Sends SIGTERM and waits for the node to exit. A node that does not exit in time is aborted to
  * produce a core dump, and its log records that as a crash. Does nothing if the node is not
  * running. */
-bool nodes_terminate(struct nodes *nodes, uint32_t id, struct error *error);
-bool nodes_pause(struct nodes *nodes, uint32_t id, struct error *error);
-bool nodes_resume(struct nodes *nodes, uint32_t id, struct error *error);
+[[nodiscard]] bool nodes_terminate(struct nodes *nodes, uint32_t id, struct error *error);
+[[nodiscard]] bool nodes_pause(struct nodes *nodes, uint32_t id, struct error *error);
+[[nodiscard]] bool nodes_resume(struct nodes *nodes, uint32_t id, struct error *error);
 /* Waits for a node that is expected to exit on its own. Returns false on timeout. */
-bool nodes_wait_exit(struct nodes *nodes, uint32_t id, uint32_t timeout_ms, struct error *error);
+[[nodiscard]] bool nodes_wait_exit(struct nodes *nodes, uint32_t id, uint32_t timeout_ms,
+                                   struct error *error);
 /* Kills the node if it is running, and destroys its disk. The node becomes NODE_GONE. */
-bool nodes_wipe(struct nodes *nodes, uint32_t id, struct error *error);
+[[nodiscard]] bool nodes_wipe(struct nodes *nodes, uint32_t id, struct error *error);
 /* Creates a node with the next id and a new disk, but does not start it. Returns the id, or 0 on
  * error. */
 uint32_t nodes_add(struct nodes *nodes, struct error *error);
 /* Starts a second process on a copy of a running node's data. There can be one clone at a time. */
-bool nodes_start_clone(struct nodes *nodes, uint32_t id, struct error *error);
+[[nodiscard]] bool nodes_start_clone(struct nodes *nodes, uint32_t id, struct error *error);
 /* Kills the clone, and deletes its data. */
-bool nodes_remove_clone(struct nodes *nodes, struct error *error);
+[[nodiscard]] bool nodes_remove_clone(struct nodes *nodes, struct error *error);
 /* Simulates a power cut: kills the node, discards unsynced data and remounts its disk. */
-bool nodes_cut_power(struct nodes *nodes, uint32_t id, struct error *error);
+[[nodiscard]] bool nodes_cut_power(struct nodes *nodes, uint32_t id, struct error *error);
 /* Like nodes_cut_power, but for several nodes at the same moment. */
-bool nodes_cut_power_of(struct nodes *nodes, const uint32_t *ids, uint32_t count,
-                        struct error *error);
+[[nodiscard]] bool nodes_cut_power_of(struct nodes *nodes, const uint32_t *ids, uint32_t count,
+                                      struct error *error);
 /* These two functions write the control files of the preloaded libraries. `rules` has the format of
  * disk_faults.c. `offset` has libfaketime's format, such as "+2.5" or "+0 x1.02", where "+2.5"
  * shifts the clock by 2.5 seconds and "x1.02" makes it run 2% fast. The speed applies from the
  * start of the process. NULL or "" clears the fault. A node rereads its clock file once per
  * second. */
-bool nodes_set_disk_faults(struct nodes *nodes, uint32_t id, const char *rules,
-                           struct error *error);
-bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struct error *error);
+[[nodiscard]] bool nodes_set_disk_faults(struct nodes *nodes, uint32_t id, const char *rules,
+                                         struct error *error);
+[[nodiscard]] bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset,
+                                   struct error *error);
 
 /* Queries the running nodes and returns the leader's id. Returns 0 if no node that responds claims
  * to be the leader. */
@@ -130,11 +132,12 @@ uint32_t nodes_leader(struct nodes *nodes);
 uint64_t nodes_applied_index(struct nodes *nodes, uint32_t id);
 /* Waits until every node that is not gone is running, is a voter, and has applied everything that
  * the leader has committed. Returns false on timeout, with the reason in `error`. */
-bool nodes_wait_healthy(struct nodes *nodes, uint32_t timeout_ms, struct error *error);
+[[nodiscard]] bool nodes_wait_healthy(struct nodes *nodes, uint32_t timeout_ms,
+                                      struct error *error);
 /* Raises the ledger version to the highest that all nodes support. Retries until the ledger version
  * is at least `version`, and returns false on timeout. */
-bool nodes_raise_ledger(struct nodes *nodes, uint32_t version, uint32_t timeout_ms,
-                        struct error *error);
+[[nodiscard]] bool nodes_raise_ledger(struct nodes *nodes, uint32_t version, uint32_t timeout_ms,
+                                      struct error *error);
 /* Returns a client for operator calls, such as hf_get_status and membership changes. It connects
  * from the operator's host, which has no faults. The client is valid until the next nodes_add or
  * nodes_wipe. Returns NULL on error. */

@@ -69,6 +69,6 @@ pid_t nodes_spawn(struct nodes *nodes, uint32_t id, const struct node *node, str
 hf_client *nodes_open_client(struct nodes *nodes, const char *endpoints, struct error *error);
 /* Asks the running nodes for the cluster id if it is not known yet, and stores it in
  * nodes->cluster_id. Returns false if no node reports it. */
-bool nodes_learn_cluster_id(struct nodes *nodes, struct error *error);
+[[nodiscard]] bool nodes_learn_cluster_id(struct nodes *nodes, struct error *error);
 
 #endif

@@ -22,6 +22,6 @@
 
 /* Enters the sandbox. On success, returns true in the inner process and never returns in the outer
  * process. Returns false, with nothing changed, if the caller is not root or the setup fails. */
-bool sandbox_enter(struct error *error);
+[[nodiscard]] bool sandbox_enter(struct error *error);
 
 #endif

@@ -59,7 +59,7 @@ static void events_step(void *shared, struct client *client, uint32_t client_num
     bool killed = draw_permille(random, 100);
     consume_events(shared, client, client_number, killed, &age_ms);
     if (killed || draw_permille(random, 300)) {
-        client_reopen(client, &unused); /* on failure, the old connection stays in use */
+        (void)client_reopen(client, &unused); /* on failure, the old connection stays in use */
     }
 }
 

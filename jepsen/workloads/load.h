@@ -59,12 +59,12 @@ struct load;
 
 /* Creates a load. Returns NULL if an option is out of range. */
 struct load *load_open(const struct load_options *options, struct error *error);
-bool load_begin(struct load *load, struct error *error);
+[[nodiscard]] bool load_begin(struct load *load, struct error *error);
 /* Starts the clients. Returns false, with no client running, if a thread cannot be created. */
-bool load_start(struct load *load, struct error *error);
+[[nodiscard]] bool load_start(struct load *load, struct error *error);
 /* Stops the clients, and waits for their current steps to complete. */
-bool load_stop(struct load *load, struct error *error);
-bool load_end(struct load *load, struct error *error);
+[[nodiscard]] bool load_stop(struct load *load, struct error *error);
+[[nodiscard]] bool load_end(struct load *load, struct error *error);
 void load_close(struct load *load);
 
 /* Returns the number of operations that all clients have recorded so far. Thread-safe. */

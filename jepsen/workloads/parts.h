@@ -30,8 +30,9 @@ void parts_step(struct parts *parts, size_t at, struct client *client, uint32_t 
 
 void parts_close(void *shared);
 /* Sets up the parts in the order of their list. */
-bool parts_begin(void *shared, struct client *client, struct error *error);
+[[nodiscard]] bool parts_begin(void *shared, struct client *client, struct error *error);
 /* Does the final reads. Each client reads a share of every part's state. */
-bool parts_end(void *shared, struct client *client, uint32_t client_number, struct error *error);
+[[nodiscard]] bool parts_end(void *shared, struct client *client, uint32_t client_number,
+                             struct error *error);
 
 #endif

@@ -47,10 +47,11 @@ void client_close(struct client *client);
 struct random *client_random(struct client *client);
 /* Replaces the client's handle with a newer one, as if the program had restarted. Other clients
  * keep the old handle. Returns false and changes nothing if that fails. */
-bool client_reopen(struct client *client, struct error *error);
+[[nodiscard]] bool client_reopen(struct client *client, struct error *error);
 /* Reopens the client with new endpoints after a membership change. Does nothing if the endpoints
  * are unchanged. */
-bool client_set_endpoints(struct client *client, const char *endpoints, struct error *error);
+[[nodiscard]] bool client_set_endpoints(struct client *client, const char *endpoints,
+                                        struct error *error);
 /* Returns the highest log index in any response so far, or 0 if there was none. */
 uint64_t client_log_index(const struct client *client);
 /* Returns the number of operations that the client has recorded. Thread-safe. */

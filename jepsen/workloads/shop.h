@@ -139,14 +139,16 @@ bool shop_take_open(struct shop *shop, uint32_t client_number, struct shop_order
 
 void shop_close(void *shared);
 /* Sets the initial stock of every SKU in every warehouse. */
-bool shop_begin(void *shared, struct client *client, struct error *error);
+[[nodiscard]] bool shop_begin(void *shared, struct client *client, struct error *error);
 /* Reads orders until the clients together have read all of them. With N clients, it then reads the
  * stock levels and histories of every Nth SKU. */
-bool shop_end(void *shared, struct client *client, uint32_t client_number, struct error *error);
-/* Like shop_end, but reads only stock levels and histories. */
-bool shop_read_final_stocks(struct shop *shop, struct client *client, uint32_t client_number,
+[[nodiscard]] bool shop_end(void *shared, struct client *client, uint32_t client_number,
                             struct error *error);
+/* Like shop_end, but reads only stock levels and histories. */
+[[nodiscard]] bool shop_read_final_stocks(struct shop *shop, struct client *client,
+                                          uint32_t client_number, struct error *error);
 /* Reads one order at the end of the run, and retries if the read fails. */
-bool shop_read_final_order(struct client *client, const char *order, struct error *error);
+[[nodiscard]] bool shop_read_final_order(struct client *client, const char *order,
+                                         struct error *error);
 
 #endif

@@ -163,13 +163,14 @@ void audit_violation(struct audit_run *run, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Reports a violation if the index row is missing or has an invalid value. Returns false only if
  * the store fails. */
-bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *what,
-               struct bytes id, struct error *error);
+[[nodiscard]] bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *what,
+                             struct bytes id, struct error *error);
 bool audit_is_id(struct bytes id);
 /* Visits the records with from <= key < to. Unlike the visitor of a store's scan, this one may call
  * the store. Returns false if the store fails or the audit is cancelled. */
-bool audit_range(struct audit_run *run, const struct ledger_key *from, const struct ledger_key *to,
-                 store_visit visit, void *context, struct error *error);
+[[nodiscard]] bool audit_range(struct audit_run *run, const struct ledger_key *from,
+                               const struct ledger_key *to, store_visit visit, void *context,
+                               struct error *error);
 
 /* ---- audit_level_set.c ---- */
 
@@ -189,8 +190,8 @@ void audit_summarized_row(struct audit_run *run, struct ledger_position at, stru
 /* The first function adds the summary that a closed order should have to summaries.orders. The
  * second subtracts the summary that the order's purge row has. */
 void audit_closed_order(struct audit_run *run, const struct ledger_key *row, struct bytes value);
-bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
-                         struct error *error);
+[[nodiscard]] bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
+                                       struct error *error);
 /* Returns whether row_key is the key of an order's purge row, `value` decodes as a summary, and the
  * ledger version supports summaries. row_key begins with the kind byte. */
 bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, struct bytes value);
@@ -201,8 +202,8 @@ void audit_summary_sums(struct audit_run *run);
 /* Checks that `row`, an expiry or purge row, exists. There are too many such rows to look up one by
  * one. Instead, this adds the row's hash to a bucket's balance, and audit_due_row_found subtracts
  * the hash when the row is read. Only rows in suspect buckets are looked up with audit_row. */
-bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const char *what,
-                   struct bytes id, struct error *error);
+[[nodiscard]] bool audit_due_row(struct audit_run *run, const struct ledger_key *row,
+                                 const char *what, struct bytes id, struct error *error);
 /* Subtracts the current record, an expiry or purge row, from its balance. */
 void audit_due_row_found(struct audit_run *run, struct bytes value);
 /* Call this for each stock level in key order, before any call of audit_refer_to_level. */
@@ -249,13 +250,14 @@ void audit_end_stock(struct audit_run *run);
 
 /* ---- audit_lots.c ---- */
 
-bool audit_lot(struct audit_run *run, struct bytes key, struct bytes value, struct error *error);
-bool audit_lot_table(struct audit_run *run, struct bytes key, struct bytes value,
-                     struct error *error);
-bool audit_empty_lot(struct audit_run *run, struct bytes key, struct bytes value,
-                     struct error *error);
-bool audit_lot_due(struct audit_run *run, struct bytes key, struct bytes value,
-                   struct error *error);
+[[nodiscard]] bool audit_lot(struct audit_run *run, struct bytes key, struct bytes value,
+                             struct error *error);
+[[nodiscard]] bool audit_lot_table(struct audit_run *run, struct bytes key, struct bytes value,
+                                   struct error *error);
+[[nodiscard]] bool audit_empty_lot(struct audit_run *run, struct bytes key, struct bytes value,
+                                   struct error *error);
+[[nodiscard]] bool audit_lot_due(struct audit_run *run, struct bytes key, struct bytes value,
+                                 struct error *error);
 void audit_order_lots(struct audit_run *run, struct bytes id, const struct order_record *order);
 void audit_lot_sums(struct audit_run *run);
 

@@ -77,7 +77,7 @@ static enum ledger_verdict validate_command(const struct ledger *ledger,
 {
     struct error why;
     struct ledger_command_form form;
-    ledger_command_check(command, &form, &why);
+    (void)ledger_command_check(command, &form, &why);
     if (form.verdict == LEDGER_MALFORMED_COMMAND || form.since > ledger_version(ledger)) {
         return LEDGER_MALFORMED_COMMAND;
     }

@@ -37,9 +37,9 @@ void shared_id_other_key(struct ledger_key *other, struct bytes key,
 /* Builds the key of the request that created a pending adjustment. If the user has a secondary
  * request that refers to the adjustment, that request's key is used. Otherwise the key is that of
  * the first request with the id. Returns false on a storage error. */
-bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
-                               const struct adjustment_record *adjustment, struct ledger_key *key,
-                               struct error *error);
+[[nodiscard]] bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
+                                             const struct adjustment_record *adjustment,
+                                             struct ledger_key *key, struct error *error);
 
 /* Checks whether the store contains any secondary requests, so that a ledger without them can skip
  * the lookups. Only the first call scans. Call it before an entry changes anything. */

@@ -22,7 +22,8 @@ struct change_batch {
 
 /* Replaces the batch with the next one. Unless the feed ends, the last change examined is selected
  * whatever its warehouse, because only a row shows which time the search has reached. */
-bool change_batch_read(struct ledger *ledger, struct change_batch *batch, struct error *error);
+[[nodiscard]] bool change_batch_read(struct ledger *ledger, struct change_batch *batch,
+                                     struct error *error);
 /* Takes the next selected change, which is valid as long as the batch. */
 bool change_batch_next(struct change_batch *batch, struct change *change);
 

@@ -17,7 +17,8 @@ void ledger_register_change(struct ledger *ledger, struct stock_key level, struc
  * part of the ledger's clock record, which every entry writes. */
 void ledger_end_changes(struct ledger *ledger);
 /* Restores the buffered changes from the clock record. Returns false if they are damaged. */
-bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct error *error);
+[[nodiscard]] bool ledger_load_changes(struct ledger *ledger, struct bytes changes,
+                                       struct error *error);
 
 /* A summary of the history rows that a CHANGES record references. It lets the ledger purge those
  * rows without reading them. */
@@ -49,7 +50,7 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
 /* Adds a change from ledger version 1 to the change feed, in a record of its own. */
 void ledger_index_old_change(struct ledger *ledger, const struct change *change);
 /* Loads the change's history row. The row's texts are valid until the next call on the store. */
-bool ledger_load_change(struct ledger *ledger, const struct change *change,
-                        struct history_record *row, struct error *error);
+[[nodiscard]] bool ledger_load_change(struct ledger *ledger, const struct change *change,
+                                      struct history_record *row, struct error *error);
 
 #endif

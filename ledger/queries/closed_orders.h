@@ -26,8 +26,8 @@ bool closed_walk_start(struct closed_walk *walk, const struct ledger *ledger,
                        struct bytes position);
 /* Reads a bounded number of rows. For each order among them, appends its id and the position after
  * it to `orders`, both with write_bytes16. There may be none, even if the walk is not done. */
-bool closed_walk_advance(struct closed_walk *walk, struct ledger *ledger, struct buffer *orders,
-                         struct error *error);
+[[nodiscard]] bool closed_walk_advance(struct closed_walk *walk, struct ledger *ledger,
+                                       struct buffer *orders, struct error *error);
 /* Appends the position after the rows that were read. */
 void closed_walk_position(const struct closed_walk *walk, struct buffer *out);
 

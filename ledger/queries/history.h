@@ -28,10 +28,10 @@ struct time_bounds ledger_time_bounds(const struct ledger *ledger, int64_t time_
 /* These functions narrow the bounds. ledger_narrow_by_stock continues until no undecided entry has
  * a history row for `level`. ledger_narrow_by_changes continues until no undecided entry has any
  * history row. Both return false on error. */
-bool ledger_narrow_by_stock(struct ledger *ledger, struct stock_key level,
-                            struct time_bounds *bounds, struct error *error);
-bool ledger_narrow_by_changes(struct ledger *ledger, struct time_bounds *bounds,
-                              struct error *error);
+[[nodiscard]] bool ledger_narrow_by_stock(struct ledger *ledger, struct stock_key level,
+                                          struct time_bounds *bounds, struct error *error);
+[[nodiscard]] bool ledger_narrow_by_changes(struct ledger *ledger, struct time_bounds *bounds,
+                                            struct error *error);
 
 /* Returns whether the row matches the filter's order id and actor. Rows that record a change to a
  * warehouse itself never match. The caller must check the time range and the filter's warehouse. */

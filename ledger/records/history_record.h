@@ -6,7 +6,7 @@
 
 /* Like history_record_decode, but may leave the row's texts and lots empty and unchecked, and
  * accept a padded number. */
-bool history_record_decode_numbers(struct bytes value, struct history_record *row,
-                                   struct error *error);
+[[nodiscard]] bool history_record_decode_numbers(struct bytes value, struct history_record *row,
+                                                 struct error *error);
 
 #endif

@@ -19,8 +19,8 @@ struct key_cache {
 };
 
 /* Reads the keys from the store, unless they are loaded already. */
-bool key_cache_load(struct key_cache *cache, struct ledger_store store, enum ledger_kind kind,
-                    struct error *error);
+[[nodiscard]] bool key_cache_load(struct key_cache *cache, struct ledger_store store,
+                                  enum ledger_kind kind, struct error *error);
 /* Visits the rows of a loaded cache, as a scan of the store would. */
 void key_cache_scan(const struct key_cache *cache, struct bytes from, struct bytes to,
                     store_visit visit, void *context);

@@ -73,7 +73,7 @@ struct queue_scan {
     void *context;
 };
 /* Scans the store. If the range includes a head, advances it to the first record that is found. */
-bool queues_scan(struct queues *queues, struct ledger_store store, const struct queue_scan *scan,
-                 struct error *error);
+[[nodiscard]] bool queues_scan(struct queues *queues, struct ledger_store store,
+                               const struct queue_scan *scan, struct error *error);
 
 #endif

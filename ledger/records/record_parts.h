@@ -38,12 +38,14 @@ static inline uint8_t read_format_up_to(struct reader *in, const char *what, uin
     return format;
 }
 
-static inline bool read_format(struct reader *in, const char *what, struct error *error)
+[[nodiscard]] static inline bool read_format(struct reader *in, const char *what,
+                                             struct error *error)
 {
     return read_format_up_to(in, what, RECORD_FORMAT, error) != 0;
 }
 
-static inline bool read_end(const struct reader *in, const char *what, struct error *error)
+[[nodiscard]] static inline bool read_end(const struct reader *in, const char *what,
+                                          struct error *error)
 {
     return reader_finished(in) ||
            error_set(error, "damaged %s record: it is truncated, too long or invalid", what);

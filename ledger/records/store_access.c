@@ -55,7 +55,7 @@ void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from
         }
     } else if (first_queue_of(kind) != QUEUE_NONE) {
         const struct queue_scan scan = {kind, from, to, visit, context};
-        queues_scan(&ledger->queues, ledger->store, &scan, &ledger->error);
+        (void)queues_scan(&ledger->queues, ledger->store, &scan, &ledger->error);
     } else {
         ledger->store.ops->scan(ledger->store.store, kind, from, to, visit, context,
                                 &ledger->error);

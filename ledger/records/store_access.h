@@ -18,8 +18,8 @@ bool ledger_get_copy(struct ledger *ledger, const struct ledger_key *key, struct
                      struct hash128 *hash);
 /* Reads a record for a query or ledger_open. Sets *found, and returns false with `error` set if the
  * store fails. */
-bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct bytes *value,
-                 bool *found, struct error *error);
+[[nodiscard]] bool ledger_load(struct ledger *ledger, const struct ledger_key *key,
+                               struct bytes *value, bool *found, struct error *error);
 /* Visits the records with from <= key < to. An empty `to` means no upper bound. */
 void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from, struct bytes to,
                  store_visit visit, void *context);

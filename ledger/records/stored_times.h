@@ -17,55 +17,56 @@
 #include "ledger/user.h"
 #include "records/time_record.h"
 
-bool stored_stock_decode(const struct time_record *times, struct bytes value,
-                         struct stock_record *record, struct error *error);
+[[nodiscard]] bool stored_stock_decode(const struct time_record *times, struct bytes value,
+                                       struct stock_record *record, struct error *error);
 void stored_stock_encode(const struct time_record *times, struct buffer *out,
                          const struct stock_record *record);
-bool stored_history_decode(const struct time_record *times, struct bytes value,
-                           struct history_record *record, struct error *error);
+[[nodiscard]] bool stored_history_decode(const struct time_record *times, struct bytes value,
+                                         struct history_record *record, struct error *error);
 /* See history_record_decode_numbers. */
-bool stored_history_decode_numbers(const struct time_record *times, struct bytes value,
-                                   struct history_record *record, struct error *error);
+[[nodiscard]] bool stored_history_decode_numbers(const struct time_record *times,
+                                                 struct bytes value, struct history_record *record,
+                                                 struct error *error);
 void stored_history_encode(const struct time_record *times, struct buffer *out,
                            const struct history_record *record);
-bool stored_order_decode(const struct time_record *times, struct bytes value,
-                         struct order_record *record, struct order_lines *line_buffer,
-                         struct error *error);
+[[nodiscard]] bool stored_order_decode(const struct time_record *times, struct bytes value,
+                                       struct order_record *record, struct order_lines *line_buffer,
+                                       struct error *error);
 void stored_order_encode(const struct time_record *times, struct buffer *out,
                          const struct order_record *record);
-bool stored_request_decode(const struct time_record *times, struct bytes value,
-                           struct request_record *record, struct failed_lines *line_buffer,
-                           struct error *error);
+[[nodiscard]] bool stored_request_decode(const struct time_record *times, struct bytes value,
+                                         struct request_record *record,
+                                         struct failed_lines *line_buffer, struct error *error);
 void stored_request_encode(const struct time_record *times, struct buffer *out,
                            const struct request_record *record);
-bool stored_transfer_decode(const struct time_record *times, struct bytes value,
-                            struct transfer_record *record, struct transfer_lines *line_buffer,
-                            struct error *error);
+[[nodiscard]] bool stored_transfer_decode(const struct time_record *times, struct bytes value,
+                                          struct transfer_record *record,
+                                          struct transfer_lines *line_buffer, struct error *error);
 void stored_transfer_encode(const struct time_record *times, struct buffer *out,
                             const struct transfer_record *record);
-bool stored_count_decode(const struct time_record *times, struct bytes value,
-                         struct count_record *record, struct error *error);
+[[nodiscard]] bool stored_count_decode(const struct time_record *times, struct bytes value,
+                                       struct count_record *record, struct error *error);
 void stored_count_encode(const struct time_record *times, struct buffer *out,
                          const struct count_record *record);
-bool stored_count_line_decode(const struct time_record *times, struct bytes value,
-                              struct count_line *record, struct error *error);
+[[nodiscard]] bool stored_count_line_decode(const struct time_record *times, struct bytes value,
+                                            struct count_line *record, struct error *error);
 void stored_count_line_encode(const struct time_record *times, struct buffer *out,
                               const struct count_line *record);
-bool stored_adjustment_decode(const struct time_record *times, struct bytes value,
-                              struct adjustment_record *record, struct error *error);
+[[nodiscard]] bool stored_adjustment_decode(const struct time_record *times, struct bytes value,
+                                            struct adjustment_record *record, struct error *error);
 void stored_adjustment_encode(const struct time_record *times, struct buffer *out,
                               const struct adjustment_record *record);
-bool stored_imported_decode(const struct time_record *times, struct bytes value,
-                            struct imported_level *record, struct error *error);
+[[nodiscard]] bool stored_imported_decode(const struct time_record *times, struct bytes value,
+                                          struct imported_level *record, struct error *error);
 void stored_imported_encode(const struct time_record *times, struct buffer *out,
                             const struct imported_level *record);
-bool stored_user_decode(const struct time_record *times, struct bytes value,
-                        struct user_record *record, struct error *error);
+[[nodiscard]] bool stored_user_decode(const struct time_record *times, struct bytes value,
+                                      struct user_record *record, struct error *error);
 void stored_user_encode(const struct time_record *times, struct buffer *out,
                         const struct user_record *record);
 
-bool stored_lot_decode(const struct time_record *times, struct bytes value,
-                       struct lot_record *record, struct error *error);
+[[nodiscard]] bool stored_lot_decode(const struct time_record *times, struct bytes value,
+                                     struct lot_record *record, struct error *error);
 void stored_lot_encode(const struct time_record *times, struct buffer *out,
                        const struct lot_record *record);
 

@@ -65,7 +65,8 @@ struct time_record {
 };
 
 void time_record_encode(struct buffer *out, const struct time_record *record);
-bool time_record_decode(struct bytes value, struct time_record *record, struct error *error);
+[[nodiscard]] bool time_record_decode(struct bytes value, struct time_record *record,
+                                      struct error *error);
 
 /* Returns the corrected value of a ledger time that was recorded before the rewind. */
 int64_t time_after_rewind(const struct time_rewind *rewind, int64_t time_ms);

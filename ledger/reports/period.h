@@ -50,7 +50,7 @@ void report_cursor_write(struct buffer *out, const struct report_request *reques
 bool report_cursor_read(const struct report_request *request, struct report_cursor *cursor);
 /* Reads the request's cursor, or makes one for the first page. Refuses an invalid cursor or period.
  */
-bool report_resolve_period(const struct report_request *request, struct report_cursor *cursor,
-                           struct error *error);
+[[nodiscard]] bool report_resolve_period(const struct report_request *request,
+                                         struct report_cursor *cursor, struct error *error);
 
 #endif

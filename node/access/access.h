@@ -50,10 +50,10 @@ struct access {
 };
 
 /* Validates the admin token file and the JWT key file, without keeping them open. */
-bool access_check_files(const struct node_options *options, struct error *error);
+[[nodiscard]] bool access_check_files(const struct node_options *options, struct error *error);
 /* Initializes access control. `core`, `service` and `loop` must already be set. */
-bool access_open(struct access *access, const struct node_options *options,
-                 const struct pages *pages, struct error *error);
+[[nodiscard]] bool access_open(struct access *access, const struct node_options *options,
+                               const struct pages *pages, struct error *error);
 void access_close(struct access *access);
 /* Reloads changed credential files and maintains the audit log. Call it periodically. */
 void access_upkeep(struct access *access, uint64_t now_ms);
@@ -102,8 +102,8 @@ bool access_begin_commands(struct access *access, struct rpc_call *call,
  * scope_authorize). If the command is refused, returns false, and sets `error` and
  * authorization->status. `authorization` points to a struct access_authorization. If that has its
  * own ledger and no claim table, any thread may call this. */
-bool access_authorize_command(void *authorization, struct ledger_command *command,
-                              struct error *error);
+[[nodiscard]] bool access_authorize_command(void *authorization, struct ledger_command *command,
+                                            struct error *error);
 
 /* Authorizes a read or a Watch that is about to begin. Returns false if the call has been
  * refused. */

@@ -25,12 +25,12 @@ struct page_keys {
 };
 
 /* Loads the stored keys, or creates this node's. New keys are stored only if `is_needed`. */
-bool page_keys_open(struct page_keys *keys, const struct data_directory *directory, bool is_needed,
-                    struct error *error);
+[[nodiscard]] bool page_keys_open(struct page_keys *keys, const struct data_directory *directory,
+                                  bool is_needed, struct error *error);
 
 /* Returns false if the peer's key is new and cannot be stored. It is then kept in memory only. */
-bool page_keys_peer_connected(struct page_keys *keys, uint64_t peer_id, struct peer_page_key key,
-                              struct error *error);
+[[nodiscard]] bool page_keys_peer_connected(struct page_keys *keys, uint64_t peer_id,
+                                            struct peer_page_key key, struct error *error);
 /* The peer's key is kept, because its clients continue their lists on the other nodes. */
 void page_keys_peer_disconnected(struct page_keys *keys, uint64_t peer_id);
 

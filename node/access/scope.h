@@ -80,8 +80,9 @@ enum scope_answer scope_count(struct scope_call *call, enum access_need need, st
                               struct bytes sku, bool must_exist, struct error *error);
 /* Sets *is_within if the caller has access to every SKU of a partial count. Returns false on a
  * storage error. */
-bool scope_counted_skus(const struct caller *caller, enum access_need need, struct ledger *ledger,
-                        const struct count_record *count, bool *is_within, struct error *error);
+[[nodiscard]] bool scope_counted_skus(const struct caller *caller, enum access_need need,
+                                      struct ledger *ledger, const struct count_record *count,
+                                      bool *is_within, struct error *error);
 
 /* ---- scope_reads.c ---- */
 

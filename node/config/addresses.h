@@ -12,6 +12,6 @@
 
 /* Returns false and sets `error` if an address cannot be bound. Resolves host names, which may
  * block. */
-bool addresses_are_free(const struct node_options *options, struct error *error);
+[[nodiscard]] bool addresses_are_free(const struct node_options *options, struct error *error);
 
 #endif

@@ -24,8 +24,8 @@ struct certificates {
 };
 
 /* Returns false and sets `error` if a file is missing, is invalid, or does not match the others. */
-bool certificates_open(struct certificates *certificates, const struct node_options *options,
-                       struct error *error);
+[[nodiscard]] bool certificates_open(struct certificates *certificates,
+                                     const struct node_options *options, struct error *error);
 /* Records the address at which other nodes reach this one, and warns if the certificate does not
  * cover its host. */
 void certificates_set_peer_address(struct certificates *certificates, const char *address);

@@ -12,6 +12,6 @@
 
 /* Checks options that have passed options_read and identity_find. On failure, returns false and
  * sets the error that a start would report. */
-bool config_check(const struct node_options *options, struct error *error);
+[[nodiscard]] bool config_check(const struct node_options *options, struct error *error);
 
 #endif

@@ -9,9 +9,11 @@
 
 /* Parses options->initial_cluster into options->members. The commas in the string are replaced with
  * NULs, and the members' addresses point into that string. */
-bool option_members_parse(struct node_options *options, const char *where, struct error *error);
+[[nodiscard]] bool option_members_parse(struct node_options *options, const char *where,
+                                        struct error *error);
 
 /* Splits options->join into options->join_addresses and options->join_hosts. */
-bool option_join_parse(struct node_options *options, const char *where, struct error *error);
+[[nodiscard]] bool option_join_parse(struct node_options *options, const char *where,
+                                     struct error *error);
 
 #endif

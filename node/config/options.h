@@ -122,18 +122,19 @@ const char *options_config_file(const struct node_options *options);
 
 /* ---- access_options.c, for options.c ---- */
 
-bool options_parse_access(struct node_options *options, const struct raw_options *raw_options,
-                          struct error *error);
+[[nodiscard]] bool options_parse_access(struct node_options *options,
+                                        const struct raw_options *raw_options, struct error *error);
 void options_free_access(struct node_options *options);
 /* Reads an option whose value is off or on. */
-bool options_parse_switch(const struct raw_options *raw_options, int option, bool *is_on,
-                          struct error *error);
+[[nodiscard]] bool options_parse_switch(const struct raw_options *raw_options, int option,
+                                        bool *is_on, struct error *error);
 
 /* ---- recovery_options.c, for options.c ---- */
 
 /* Reads the options that control a restore, such as --until. `restore` and `force_new_cluster` must
  * already be set. */
-bool options_parse_restore_point(struct node_options *options,
-                                 const struct raw_options *raw_options, struct error *error);
+[[nodiscard]] bool options_parse_restore_point(struct node_options *options,
+                                               const struct raw_options *raw_options,
+                                               struct error *error);
 
 #endif

@@ -13,7 +13,7 @@
 enum exposure_outcome protection_check(const struct node_options *options,
                                        const char *listed_address, struct error *error);
 /* Checks reloaded options against the access control that is in effect until a restart. */
-bool protection_check_reload(const struct node_options *running, const struct node_options *fresh,
-                             struct error *error);
+[[nodiscard]] bool protection_check_reload(const struct node_options *running,
+                                           const struct node_options *fresh, struct error *error);
 
 #endif

@@ -124,7 +124,8 @@ struct applier {
 
 /* Opens the ledger in applier->state, which the caller has set. `version_known` is the newest
  * ledger version that this program supports. */
-bool applier_open(struct applier *applier, uint16_t version_known, struct error *error);
+[[nodiscard]] bool applier_open(struct applier *applier, uint16_t version_known,
+                                struct error *error);
 /* Sets up the applier as halted, for a state that cannot be opened. Closes any part of the state
  * that is open. `applied_index` is an index that the state is known to have reached. It is
  * stored in `facts`, and all other members of `facts` are 0. */
@@ -133,7 +134,7 @@ void applier_open_halted(struct applier *applier, uint16_t version_known, uint64
 void applier_start(struct applier *applier, const struct applier_env *env, uint32_t light_lines);
 /* Closes the ledger, and the state if it is open. Returns false if the state could not be flushed.
  * No entry may be running in the pool. */
-bool applier_close(struct applier *applier, struct error *error);
+[[nodiscard]] bool applier_close(struct applier *applier, struct error *error);
 
 /* Applies a committed entry. Implements `apply` of struct replica_env. */
 enum replica_apply applier_apply(struct applier *applier, struct entry *entry, struct error *error);
@@ -167,8 +168,8 @@ void applier_add_node(struct applier *applier, uint64_t node_id, uint64_t incarn
 /* Switches to `state`, takes ownership of it, and ends a halt. Stores the previous state in
  * `old_state` without closing it. Returns false, with nothing changed, if the new state cannot be
  * read. */
-bool applier_replace(struct applier *applier, const struct state_store *state,
-                     struct state_store *old_state, struct error *error);
+[[nodiscard]] bool applier_replace(struct applier *applier, const struct state_store *state,
+                                   struct state_store *old_state, struct error *error);
 
 /* Returns true if the state was restored with --read-only. */
 static inline bool applier_is_frozen(const struct applier *applier)

@@ -172,15 +172,15 @@ void core_free(struct core *core);
 
 /* Initializes `core` and opens the data on disk. The steps are ordered so that a node that refuses
  * to start has changed nothing. On failure, everything is closed again. */
-bool core_open(struct core *core, const struct core_config *config, const struct core_env *env,
-               struct error *error);
+[[nodiscard]] bool core_open(struct core *core, const struct core_config *config,
+                             const struct core_env *env, struct error *error);
 /* Computes the cluster id from `config`. The id can be given in config->cluster_id, or derived
  * from config->members. Stores 0 if neither is set. Returns false if both are set and they
  * disagree. */
-bool core_configured_cluster_id(const struct core_config *config, uint64_t *cluster_id,
-                                struct error *error);
+[[nodiscard]] bool core_configured_cluster_id(const struct core_config *config,
+                                              uint64_t *cluster_id, struct error *error);
 /* Starts the replica. From now on, any callback of struct core_env may be called. */
-bool core_start(struct core *core, struct error *error);
+[[nodiscard]] bool core_start(struct core *core, struct error *error);
 /* Fails all pending proposals and reads, and stops the core from starting new work. core_close
  * calls this too. */
 void core_abandon(struct core *core);
@@ -190,18 +190,18 @@ void core_reconfigure(struct core *core, const struct core_config *config);
 /* Fails all pending proposals and closes the core. No job of the core may be running in the pool.
  * May be called right after core_open. Returns false if a fatal error was recorded, or if the state
  * could not be flushed (the log still has the changes). The core is closed in either case. */
-bool core_close(struct core *core, struct error *error);
+[[nodiscard]] bool core_close(struct core *core, struct error *error);
 
 /* ---- events ---- */
 
 /* Handles a message from a peer, received on either connection. `peer_id` comes from the
  * connection's handshake (Raft rule 15). Takes ownership of the message's contents. */
-bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *message,
-                  struct error *error);
+[[nodiscard]] bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *message,
+                                struct error *error);
 /* Returns true if the peer may take part with this incarnation (Raft rule 0). Otherwise sets
  * `why`. */
-bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation,
-                 struct error *why);
+[[nodiscard]] bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation,
+                               struct error *why);
 /* Returns false if the peer's messages must be ignored. core_admits may admit a peer before this
  * node knows the peer's registration. If the registration then names a different incarnation,
  * the peer is ignored from that point on. */
@@ -217,11 +217,11 @@ void core_set_fenced(struct core *core, bool is_fenced);
 /* Records a new connection to a peer, and the incarnation from its hello message. */
 void core_peer_connected(struct core *core, uint64_t peer_id, uint64_t incarnation);
 /* Reports that the log writer has made the entries up to `last_index` durable. See write_log. */
-bool core_log_written(struct core *core, uint64_t generation, uint64_t last_index,
-                      struct error *error);
+[[nodiscard]] bool core_log_written(struct core *core, uint64_t generation, uint64_t last_index,
+                                    struct error *error);
 /* Does periodic background work: registers incarnations, requests an empty entry when the ledger
  * has work due, takes and fetches snapshots, and checks the disk. Call it every CORE_UPKEEP_MS. */
-bool core_upkeep(struct core *core, struct error *error);
+[[nodiscard]] bool core_upkeep(struct core *core, struct error *error);
 
 #define CORE_UPKEEP_MS 50
 
@@ -231,7 +231,7 @@ bool core_upkeep(struct core *core, struct error *error);
  * LOOP_ANSWER_BUDGET_MS, and submits waiting commands, in that order. Call it after the iteration's
  * events: a node that was busy must process its peers' messages before it decides that they have
  * timed out. */
-bool core_end_iteration(struct core *core, struct error *error);
+[[nodiscard]] bool core_end_iteration(struct core *core, struct error *error);
 /* Returns the monotonic time by which the next iteration must run. The time may already have
  * passed. */
 uint64_t core_next_ms(const struct core *core);
@@ -241,19 +241,20 @@ uint64_t core_next_ms(const struct core *core);
 /* Starts a membership change on the leader, like replica_change_members (raft/replica.h). Also
  * refuses a change that would break the rules for node ids in members.c. `why` explains a refusal
  * to the operator. */
-bool core_change_members(struct core *core, const struct replica_change *change, bool *accepted,
-                         struct error *why, struct error *error);
+[[nodiscard]] bool core_change_members(struct core *core, const struct replica_change *change,
+                                       bool *accepted, struct error *why, struct error *error);
 
 /* Transfers leadership, like replica_transfer_leadership. If `to` is 0, chooses the best reachable
  * voter, if there is one. Refuses a target that reports that it is unfit, or that has wrong records
  * while a sound voter could lead. */
-bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
-                              struct error *error);
+[[nodiscard]] bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted,
+                                            struct error *why, struct error *error);
 
 /* Returns false and sets `why` if the target of core_transfer_leadership has reported low disk
  * space. Call it for a transfer that an operator requests. A leader that must step down because
  * it cannot continue transfers leadership without this check. */
-bool core_successor_has_space(const struct core *core, uint64_t to, struct error *why);
+[[nodiscard]] bool core_successor_has_space(const struct core *core, uint64_t to,
+                                            struct error *why);
 
 bool core_leads(const struct core *core);
 /* Returns true if the state is damaged and unusable. Nothing is applied or read until the state is
@@ -306,7 +307,7 @@ int64_t core_ledger_now_ms(const struct core *core);
 bool core_is_working(const struct core *core);
 /* Starts a job in the thread pool and counts it, so that the core is not closed while it runs. The
  * job's `done` callback must call core_work_ended as its last action. */
-bool core_work_start(struct core *core, struct pool_work *work, struct error *error);
+[[nodiscard]] bool core_work_start(struct core *core, struct pool_work *work, struct error *error);
 void core_work_ended(struct core *core);
 
 /* ---- status ---- */

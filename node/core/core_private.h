@@ -102,7 +102,7 @@ struct core {
 void core_fail(struct core *core, const struct error *error);
 /* Returns `ok`, unless core_fail has recorded an error. In that case, returns false with that
  * error. */
-bool core_checked(struct core *core, bool ok, struct error *error);
+[[nodiscard]] bool core_checked(struct core *core, bool ok, struct error *error);
 /* Converts a snapshot descriptor from the replica's format to the manifest's. */
 void core_snapshot_of(const struct replica_snapshot *from, struct snapshot *to);
 /* Resets digest tracking for a new state: discards the recorded digests and loads the state's

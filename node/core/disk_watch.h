@@ -55,6 +55,6 @@ bool disk_watch_is_critical(const struct disk_watch *watch);
 /* Returns the disk status that this node reports to its leader. */
 enum peer_disk disk_watch_report(const struct disk_watch *watch);
 /* Returns true and sets `why` if this node, as the leader, must refuse commands. */
-bool disk_watch_refuses(const struct disk_watch *watch, struct error *why);
+[[nodiscard]] bool disk_watch_refuses(const struct disk_watch *watch, struct error *why);
 
 #endif

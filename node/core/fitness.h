@@ -73,7 +73,7 @@ uint64_t fitness_backlog(const struct core *core);
 /* Returns the member's current report, or NULL if there is none. */
 const struct peer_fitness *fitness_of(const struct core *core, uint64_t id);
 /* Returns false, and sets `why`, if the member reports that it is unfit. */
-bool fitness_may_lead(const struct core *core, uint64_t id, struct error *why);
+[[nodiscard]] bool fitness_may_lead(const struct core *core, uint64_t id, struct error *why);
 /* Returns true if the member reports that its records do not match their digest. */
 bool fitness_has_mismatch(const struct core *core, uint64_t id);
 /* Ranks a member as this leader's successor, which serves only once it has applied the whole log.

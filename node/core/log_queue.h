@@ -72,7 +72,7 @@ size_t log_queue_take_done(struct log_queue *queue, struct log_completion *done)
 void log_queue_clear(struct log_queue *queue);
 
 /* Writes and syncs the run. Returns false on a fatal error. */
-bool log_run_append(struct log_run *run, struct log_store *log, struct error *error);
+[[nodiscard]] bool log_run_append(struct log_run *run, struct log_store *log, struct error *error);
 /* Releases the run's entries, so that the run can be reused. */
 void log_run_clear(struct log_run *run);
 void log_run_free(struct log_run *run);

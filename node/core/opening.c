@@ -104,7 +104,7 @@ bool core_open(struct core *core, const struct core_config *config, const struct
     if (!core_configured_cluster_id(config, &core->cluster_id, error) ||
         !startup_load_open(core, core->found, error)) {
         struct error ignored; /* nothing was applied, so a failed flush loses nothing */
-        core_close(core, &ignored);
+        (void)core_close(core, &ignored);
         return false;
     }
     return true;

@@ -69,7 +69,7 @@ void proposer_want_tick(struct proposer *proposer);
 
 /* Submits waiting proposals for as long as the replica accepts entries. Call it at the end of each
  * event-loop iteration. Returns false on a fatal error. */
-bool proposer_flush(struct proposer *proposer, struct error *error);
+[[nodiscard]] bool proposer_flush(struct proposer *proposer, struct error *error);
 
 /* Reports that the entry is committed and is the next to be applied. May be called several times
  * for one entry. */

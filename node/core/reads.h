@@ -103,7 +103,8 @@ void reads_failed(struct reads *reads, uint64_t round);
 
 /* Ends one read whose index is at most `applied_index`. Sets *answered to false if there is none.
  * Returns false if the state cannot be read. */
-bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, struct error *error);
+[[nodiscard]] bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered,
+                                struct error *error);
 bool reads_has_ready(const struct reads *reads, uint64_t applied_index);
 
 /* `answer` may call reads_suspend instead of ending the read. It is called again after reads_resume

@@ -46,8 +46,8 @@ struct audit {
 /* Starts an audit. The caller sets `ended`, `at_index` and `level_set_bytes`, and this function
  * initializes the rest. Returns false and sets `why` and `error` if the audit cannot start; `ended`
  * is then not called. */
-bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why,
-                 struct error *error);
+[[nodiscard]] bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why,
+                               struct error *error);
 bool audit_is_waiting(const struct audit *audit);
 /* Ends the audit now if it is still waiting for its index. A running audit is not affected. */
 void audit_cancel(struct audit *audit);

@@ -37,7 +37,7 @@ unsigned view_reads_running(const struct core *core, enum view_kind kind);
 bool view_read_can_start(const struct core *core, enum view_kind kind);
 /* Initializes the other members and starts the read on the current state. Returns false if it
  * cannot start; `ended` is then not called. */
-bool view_read_start(struct view_read *read, struct core *core, struct error *error);
+[[nodiscard]] bool view_read_start(struct view_read *read, struct core *core, struct error *error);
 /* Asks all running view reads to stop. */
 void view_reads_stop(struct core *core);
 

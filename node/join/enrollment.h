@@ -26,17 +26,20 @@ uint64_t enrollment_cluster_id(const char *text);
 
 /* Validates a plan for the node at this peer address. Only the first founder's plan may omit the
  * cluster id, because that founder chooses the id. */
-bool enrollment_check(const enrollment_plan *plan, const char *peer_address, struct error *error);
+[[nodiscard]] bool enrollment_check(const enrollment_plan *plan, const char *peer_address,
+                                    struct error *error);
 
 /* Loads the stored plan, or sets *plan to NULL if there is none. Free it with enrollment_free. */
-bool enrollment_load(const char *data, enrollment_plan **plan, struct error *error);
-bool enrollment_store(const char *data, const enrollment_plan *plan, struct error *error);
+[[nodiscard]] bool enrollment_load(const char *data, enrollment_plan **plan, struct error *error);
+[[nodiscard]] bool enrollment_store(const char *data, const enrollment_plan *plan,
+                                    struct error *error);
 void enrollment_free(enrollment_plan *plan); /* NULL is allowed */
 
 /* Initializes the data directory from the plan. Writing the manifest is the commit point. */
-bool enrollment_commit(const char *data, const enrollment_plan *plan, struct error *error);
+[[nodiscard]] bool enrollment_commit(const char *data, const enrollment_plan *plan,
+                                     struct error *error);
 /* Completes a commit that a crash interrupted, if any. Call it before the node starts. */
-bool enrollment_recover(const char *data, struct error *error);
+[[nodiscard]] bool enrollment_recover(const char *data, struct error *error);
 
 /* Returns a response with the fields that all enrollment methods report. It points into
  * `options`. */

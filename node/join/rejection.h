@@ -17,6 +17,6 @@
  * sender is not trusted. */
 void rejection_received(struct core *core, uint64_t peer_id, const char *reason);
 /* Returns false and sets `error` if the open data directory contains a stored rejection. */
-bool rejection_check(const struct core *core, struct error *error);
+[[nodiscard]] bool rejection_check(const struct core *core, struct error *error);
 
 #endif

@@ -12,7 +12,7 @@
 #include "requests/decode_arena.h"
 
 /* Returns true if the token is well-formed. */
-bool page_token_check(const char *token, struct error *error);
+[[nodiscard]] bool page_token_check(const char *token, struct error *error);
 /* Decodes a token that has passed page_token_check. */
 struct bytes page_token_decode(struct arena *arena, const char *token);
 char *page_token_encode(struct arena *arena, struct bytes cursor);

@@ -41,8 +41,8 @@ struct query_freshness {
 
 /* Validates a request and extracts its freshness requirement. Returns false and sets `error` if the
  * request must fail with INVALID_ARGUMENT. */
-bool query_check(const struct query *query, struct arena *arena, struct bytes request,
-                 struct query_freshness *freshness, struct error *error);
+[[nodiscard]] bool query_check(const struct query *query, struct arena *arena, struct bytes request,
+                               struct query_freshness *freshness, struct error *error);
 
 /* Decodes a request that has passed query_check into the arena, and sets *type to its
  * descriptor. */

@@ -70,8 +70,8 @@ struct query_field {
 };
 
 /* Validates the required fields, ids, timestamps and paging fields of any request. */
-bool query_check_fields(const ProtobufCMessage *request, const struct query_field *rules,
-                        struct error *error);
+[[nodiscard]] bool query_check_fields(const ProtobufCMessage *request,
+                                      const struct query_field *rules, struct error *error);
 /* Returns the minimum ledger version for the fields that are set in this request. */
 unsigned query_fields_since(const ProtobufCMessage *request, const struct query_field *rules);
 
@@ -82,10 +82,10 @@ CHECKED_QUERIES(X)
 #undef X
 
 /* Validates a CheckStock's purchase limits, and appends them to `out` in the ledger's encoding. */
-bool query_encode_limits(const Holdfast__V1__CheckStockRequest *request, struct buffer *out,
-                         struct error *error);
+[[nodiscard]] bool query_encode_limits(const Holdfast__V1__CheckStockRequest *request,
+                                       struct buffer *out, struct error *error);
 /* Refuses an availability read that exceeds LIMIT_AVAILABILITY_LOOKUPS. */
-bool query_check_lookups(size_t skus, size_t warehouses, struct error *error);
+[[nodiscard]] bool query_check_lookups(size_t skus, size_t warehouses, struct error *error);
 
 /* Refuses a read that needs the history up to until_ms, which was purged. Returns false. */
 bool query_refuse_purged(const struct query_run *run, int64_t until_ms);

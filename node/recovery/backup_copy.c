@@ -202,7 +202,7 @@ static bool audit_in_place(const struct backup_copy *copy, struct backup_finding
     }
     struct state_store state = state_db_interface(db);
     bool ok = backup_audit(copy, &state, copy->description.index, findings, error);
-    state_db_close(db, &ignored); /* nothing was written, so an error does not matter */
+    (void)state_db_close(db, &ignored); /* nothing was written, so an error does not matter */
     return ok;
 }
 

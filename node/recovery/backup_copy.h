@@ -21,17 +21,17 @@ struct backup_copy {
 };
 
 /* Fails if `path` is a regular file, such as a tarball of a backup. */
-bool backup_check_unpacked(const char *path, struct error *error);
+[[nodiscard]] bool backup_check_unpacked(const char *path, struct error *error);
 /* Reads the backup's description. The caller must call backup_close, even after a failure. */
-bool backup_open(const char *path, struct backup_copy *copy, struct error *error);
+[[nodiscard]] bool backup_open(const char *path, struct backup_copy *copy, struct error *error);
 void backup_close(struct backup_copy *copy);
 
 /* Receives the contents of all files, chunk by chunk, in the order in which the description lists
  * them. */
 typedef bool (*backup_chunk_fn)(void *context, struct bytes data, struct error *error);
 /* Reads all files and verifies their checksums. Passes the data to `take`, unless it is NULL. */
-bool backup_read_all(const struct backup_copy *copy, backup_chunk_fn take, void *context,
-                     struct error *error);
+[[nodiscard]] bool backup_read_all(const struct backup_copy *copy, backup_chunk_fn take,
+                                   void *context, struct error *error);
 
 /* The result of a successful verification. */
 struct backup_findings {
@@ -42,8 +42,9 @@ struct backup_findings {
 };
 /* Audits `state`, which the caller has opened from the backup or from a copy of it. Returns false
  * if the state is inconsistent or is not at log index `index`. */
-bool backup_audit(const struct backup_copy *copy, struct state_store *state, uint64_t index,
-                  struct backup_findings *findings, struct error *error);
+[[nodiscard]] bool backup_audit(const struct backup_copy *copy, struct state_store *state,
+                                uint64_t index, struct backup_findings *findings,
+                                struct error *error);
 
 /* Implements --check-backup. Prints a summary to stdout as "name value" lines. The last line is
  * "sound yes", or "sound no" with the reason. Returns true if the backup passed. */

@@ -14,8 +14,9 @@
  *
  * Fails if there is such a command and --drop-tokens is not set. Does nothing for a plain backup or
  * a rehearsal. */
-bool discarded_revocations_check(const struct restore_source *source,
-                                 const struct node_options *options, struct ledger *ledger,
-                                 uint64_t index, struct error *error);
+[[nodiscard]] bool discarded_revocations_check(const struct restore_source *source,
+                                               const struct node_options *options,
+                                               struct ledger *ledger, uint64_t index,
+                                               struct error *error);
 
 #endif

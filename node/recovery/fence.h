@@ -45,12 +45,14 @@ struct fence {
 };
 
 /* Records in a data directory that its cluster replaces its predecessor. */
-bool fence_declare_replacement(const struct data_directory *directory, struct error *error);
+[[nodiscard]] bool fence_declare_replacement(const struct data_directory *directory,
+                                             struct error *error);
 /* The name of the file that fence_declare_replacement writes. */
 #define FENCE_REPLACEMENT_NOTE "replacement"
 
 /* Loads the fence's state from the data directory. Fails only on a disk error. */
-bool fence_open(struct fence *fence, const struct data_directory *directory, struct error *error);
+[[nodiscard]] bool fence_open(struct fence *fence, const struct data_directory *directory,
+                              struct error *error);
 /* Records that this cluster replaces its predecessor. A node that joined after the recovery calls
  * this function when a peer reports the replacement. */
 void fence_learn_replacement(struct fence *fence);
@@ -73,7 +75,7 @@ static inline bool fence_is_set(const struct fence *fence)
 /* fence_refuses returns true if this node is fenced. fence_split_brain returns true if this node is
  * not fenced, and a predecessor or successor was recently seen running. When it returns true, each
  * function sets `why` to a message for the operator. */
-bool fence_refuses(const struct fence *fence, struct error *why);
-bool fence_split_brain(const struct fence *fence, uint64_t now_ms, struct error *why);
+[[nodiscard]] bool fence_refuses(const struct fence *fence, struct error *why);
+[[nodiscard]] bool fence_split_brain(const struct fence *fence, uint64_t now_ms, struct error *why);
 
 #endif

@@ -24,26 +24,28 @@ bool fence_default_is_missing(const struct node_options *options,
 /* For --force-new-cluster. Fails if another of the old `members` accepts connections, or cannot be
  * checked from this machine. The directory may predate the cluster that is in service, so this also
  * checks the new node's peer `address`, as for a restore. */
-bool fence_default_for_directory(const struct node_options *options,
-                                 const struct member_list *members, const char *address,
-                                 bool *fences, struct error *error);
+[[nodiscard]] bool fence_default_for_directory(const struct node_options *options,
+                                               const struct member_list *members,
+                                               const char *address, bool *fences,
+                                               struct error *error);
 
 /* For --restore. A backup does not list the old members, but each running member dials the others.
  * This function therefore listens at the new node's peer address, and fails if a node connects. */
-bool fence_default_for_restore(const struct node_options *options, bool *fences,
-                               struct error *error);
+[[nodiscard]] bool fence_default_for_restore(const struct node_options *options, bool *fences,
+                                             struct error *error);
 
 /* Records the decision in the new cluster's directory. */
-bool fence_default_store(const struct node_options *options, const struct data_directory *directory,
-                         struct error *error);
+[[nodiscard]] bool fence_default_store(const struct node_options *options,
+                                       const struct data_directory *directory, struct error *error);
 
 /* For the start of a provisional cluster (provisional.h), before it opens any port. The recovery
  * has decided only about `listed_address`, and a rehearsal about none. If the node is configured
  * with another peer address, this function listens there as for a restore, unless the recovery had
  * --fence-predecessor on. A copy that fences nothing is checked too, because it would answer that
  * member's clients. */
-bool fence_default_for_start(const struct node_options *options,
-                             const struct data_directory *directory, const char *listed_address,
-                             bool is_rehearsal, struct error *error);
+[[nodiscard]] bool fence_default_for_start(const struct node_options *options,
+                                           const struct data_directory *directory,
+                                           const char *listed_address, bool is_rehearsal,
+                                           struct error *error);
 
 #endif

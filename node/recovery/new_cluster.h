@@ -16,15 +16,16 @@
 #include "storage/state_store.h"
 
 /* Generates a random nonzero number. */
-bool new_cluster_random(uint64_t *number, struct error *error);
+[[nodiscard]] bool new_cluster_random(uint64_t *number, struct error *error);
 /* Sets the membership of `snapshot` to a single voter with the peer address `address`. The
  * snapshot's index and term must already be set. */
-bool new_cluster_snapshot(uint64_t node_id, const char *address, struct snapshot *snapshot,
-                          struct error *error);
+[[nodiscard]] bool new_cluster_snapshot(uint64_t node_id, const char *address,
+                                        struct snapshot *snapshot, struct error *error);
 
 /* Applies and commits one entry of the old cluster's log. `type` is an enum entry_type. */
-bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, uint64_t index,
-                       unsigned type, struct bytes data, struct error *error);
+[[nodiscard]] bool new_cluster_apply(struct ledger *ledger, const struct state_store *state,
+                                     uint64_t index, unsigned type, struct bytes data,
+                                     struct error *error);
 
 /*
  * Starts a new timeline: the history of the new cluster, which branches off from the old one. The
@@ -35,8 +36,10 @@ bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, u
  * that a client saved from the old cluster therefore cannot refer to a new entry. The index also
  * rises with the wall clock, so that two recoveries from the same source share no index.
  */
-bool new_cluster_start_timeline(const struct state_store *state, uint64_t highest_index,
-                                struct ledger_timeline *timeline, struct error *error);
+[[nodiscard]] bool new_cluster_start_timeline(const struct state_store *state,
+                                              uint64_t highest_index,
+                                              struct ledger_timeline *timeline,
+                                              struct error *error);
 
 /* Records that the recovery supersedes another cluster besides its predecessor. That cluster
  * becomes an ancestor with the predecessor's left_ms. Call it after ledger_timeline_inherit. */

@@ -35,7 +35,8 @@ struct peer_marks {
 };
 
 /* Initializes `marks` and loads the stored marks. Fails only on a disk error. */
-bool peer_marks_open(struct peer_marks *marks, struct core *core, struct error *error);
+[[nodiscard]] bool peer_marks_open(struct peer_marks *marks, struct core *core,
+                                   struct error *error);
 void peer_marks_set(struct peer_marks *marks, uint64_t peer_id, const struct peer_mark *mark);
 /* Returns the peer's last mark, or a zeroed mark if the peer has announced none. */
 struct peer_mark peer_marks_get(const struct peer_marks *marks, uint64_t peer_id);

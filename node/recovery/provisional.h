@@ -11,6 +11,7 @@
 #include "core/core.h"
 
 /* Call it between core_open and core_start. Fails only on a disk error. */
-bool provisional_detect(const struct core *core, bool *is_provisional, struct error *error);
+[[nodiscard]] bool provisional_detect(const struct core *core, bool *is_provisional,
+                                      struct error *error);
 
 #endif

@@ -394,7 +394,7 @@ enum recovery_outcome recovery_run(const struct node_options *options, struct er
     }
     if (opened || core_directory(recovery.old) != NULL) {
         /* A failed flush loses nothing, because the old log has every entry. */
-        core_close(recovery.old, &ignored);
+        (void)core_close(recovery.old, &ignored);
     }
     core_free(recovery.old);
     return end;

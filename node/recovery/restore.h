@@ -12,6 +12,6 @@
 
 /* Restores options->restore into options->data, and prints a report to stdout. The node's id and
  * peer address also come from `options`. A failure leaves the data directory as it was. */
-bool restore_run(const struct node_options *options, struct error *error);
+[[nodiscard]] bool restore_run(const struct node_options *options, struct error *error);
 
 #endif

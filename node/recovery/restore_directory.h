@@ -20,15 +20,16 @@ struct restore_directory {
 
 /* Creates and locks the marker. The directory must be new, empty, or left over from a restore that
  * was killed. */
-bool restore_directory_claim(struct restore_directory *directory, const char *path,
-                             struct error *error);
+[[nodiscard]] bool restore_directory_claim(struct restore_directory *directory, const char *path,
+                                           struct error *error);
 /* Durably removes the marker. */
-bool restore_directory_finish(struct restore_directory *directory, struct error *error);
+[[nodiscard]] bool restore_directory_finish(struct restore_directory *directory,
+                                            struct error *error);
 /* Removes what the restore has created. Has no effect unless the directory is claimed. */
 void restore_directory_abandon(struct restore_directory *directory);
 
 /* Returns false, with an error, if a restore into `path` has not finished. A node checks this at
  * startup. */
-bool restore_directory_is_finished(const char *path, struct error *error);
+[[nodiscard]] bool restore_directory_is_finished(const char *path, struct error *error);
 
 #endif

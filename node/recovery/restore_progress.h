@@ -24,13 +24,14 @@ struct restore_progress {
 /* Installs the signal handlers. Returns the flag that they set. */
 const atomic_bool *restore_watch_signals(void);
 /* Returns false, with an error, once a signal has arrived. */
-bool restore_may_continue(struct error *error);
+[[nodiscard]] bool restore_may_continue(struct error *error);
 
 /* Starts a step, and prints its first line. `total` may be an upper bound. */
 struct restore_progress restore_progress_begin(const char *step, uint64_t total, const char *unit);
 /* Adds `amount` to the completed work, and prints a line if one is due. Returns false if the
  * restore was interrupted. */
-bool restore_progress_add(struct restore_progress *progress, uint64_t amount, struct error *error);
+[[nodiscard]] bool restore_progress_add(struct restore_progress *progress, uint64_t amount,
+                                        struct error *error);
 double restore_progress_seconds(const struct restore_progress *progress);
 
 #endif

@@ -22,26 +22,28 @@ struct restore_source {
 
 /* Opens options->restore and chooses the restore point. The caller must close the source, even
  * after a failure. Requests to a bucket fail once *cancelled is set. */
-bool restore_source_open(struct restore_source *source, const struct node_options *options,
-                         const atomic_bool *cancelled, struct error *error);
+[[nodiscard]] bool restore_source_open(struct restore_source *source,
+                                       const struct node_options *options,
+                                       const atomic_bool *cancelled, struct error *error);
 void restore_source_close(struct restore_source *source);
 
 /* Loads the description of the chosen base backup into source->copy. Does nothing for a plain
  * backup. */
-bool restore_source_describe(struct restore_source *source, struct error *error);
+[[nodiscard]] bool restore_source_describe(struct restore_source *source, struct error *error);
 /* Reads and verifies the backup's files in order, and passes their contents to `take`. */
-bool restore_source_read(const struct restore_source *source, backup_chunk_fn take, void *context,
-                         struct error *error);
+[[nodiscard]] bool restore_source_read(const struct restore_source *source, backup_chunk_fn take,
+                                       void *context, struct error *error);
 /* Handles a base backup that could not be restored. Adds that backup's log index to `error`,
  * switches to an earlier base backup that leads to the same restore point, and logs a warning.
  * Returns false if there is no such backup. */
-bool restore_source_fall_back(struct restore_source *source, struct error *error);
+[[nodiscard]] bool restore_source_fall_back(struct restore_source *source, struct error *error);
 
 /* Applies the archived log to the state of the base backup, and compares the result with the
  * archived digests. A plain backup has no log to apply. Sets *index to the last entry that the
  * state should then contain. After a failure, *is_base_suspect is true if the base backup could be
  * the cause, and false if the log could not be read. */
-bool restore_source_replay(const struct restore_source *source, const struct state_store *state,
-                           uint64_t *index, bool *is_base_suspect, struct error *error);
+[[nodiscard]] bool restore_source_replay(const struct restore_source *source,
+                                         const struct state_store *state, uint64_t *index,
+                                         bool *is_base_suspect, struct error *error);
 
 #endif

@@ -16,6 +16,7 @@ struct restored_users {
 
 /* Fills `users`, which must be zero-initialized. The caller must free `lines`, even after a
  * failure. */
-bool restored_users_list(struct ledger *ledger, struct restored_users *users, struct error *error);
+[[nodiscard]] bool restored_users_list(struct ledger *ledger, struct restored_users *users,
+                                       struct error *error);
 
 #endif

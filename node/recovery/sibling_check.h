@@ -74,8 +74,9 @@ struct sibling_check {
 };
 
 /* Starts the check, unless the cluster has no predecessor or the node has no --join. */
-bool sibling_check_start(struct sibling_check *check, const struct sibling_check_config *config,
-                         struct error *error);
+[[nodiscard]] bool sibling_check_start(struct sibling_check *check,
+                                       const struct sibling_check_config *config,
+                                       struct error *error);
 /* Sends the calls that are due, and updates `state`. Call it periodically. */
 void sibling_check_upkeep(struct sibling_check *check);
 /* Adds what a sibling needs to know to the status of a recovered cluster. */

@@ -41,7 +41,7 @@ void standby_contact_upkeep(struct standby_contact *contact, struct core *core);
 
 /* Loads the saved record, which is all zero if the directory has none. Fails only on a disk
  * error. */
-bool standby_contact_load(const struct data_directory *directory, struct contact_record *record,
-                          struct error *error);
+[[nodiscard]] bool standby_contact_load(const struct data_directory *directory,
+                                        struct contact_record *record, struct error *error);
 
 #endif

@@ -22,12 +22,12 @@ struct survivor_check {
 
 /* Step 1: verifies the checksums of the state's files. Call it before the state is opened, because
  * an open database replaces its files. */
-bool survivor_check_files(struct survivor_check *check, const char *data, uint64_t node_id,
-                          struct error *error);
+[[nodiscard]] bool survivor_check_files(struct survivor_check *check, const char *data,
+                                        uint64_t node_id, struct error *error);
 /* Step 2: audits the records of the opened state. Also detects lost log entries, by comparing the
  * end of the log with a separately recorded position (storage/log_mark.h). */
-bool survivor_check_records(struct survivor_check *check, const struct core *core,
-                            struct error *error);
+[[nodiscard]] bool survivor_check_records(struct survivor_check *check, const struct core *core,
+                                          struct error *error);
 
 bool survivor_state_is_intact(const struct survivor_check *check);
 /* Prints the result, and any damage that the node had recorded earlier. */

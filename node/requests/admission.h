@@ -90,14 +90,16 @@ uint64_t admission_ambiguous_total(const struct admission *admission);
 
 /* Admits one command and appends it to `admitted`. `message` is the request message for `kind`,
  * such as a ReserveRequest. Returns false if the command is rejected. */
-bool admission_command(struct admission *admission, enum ledger_command_kind kind,
-                       struct bytes message, struct admitted *admitted, struct error *error);
+[[nodiscard]] bool admission_command(struct admission *admission, enum ledger_command_kind kind,
+                                     struct bytes message, struct admitted *admitted,
+                                     struct error *error);
 /* Admits the commands of an ExecuteRequest. Returns false if any is rejected; the error then names
  * the command by its zero-based index. */
-bool admission_execute(struct admission *admission, struct bytes message, struct admitted *admitted,
-                       struct error *error);
+[[nodiscard]] bool admission_execute(struct admission *admission, struct bytes message,
+                                     struct admitted *admitted, struct error *error);
 /* Calls admission_execute if `kind` is 0, and admission_command otherwise. */
-bool admission_call(struct admission *admission, enum ledger_command_kind kind,
-                    struct bytes message, struct admitted *admitted, struct error *error);
+[[nodiscard]] bool admission_call(struct admission *admission, enum ledger_command_kind kind,
+                                  struct bytes message, struct admitted *admitted,
+                                  struct error *error);
 
 #endif

@@ -56,7 +56,8 @@ struct call_batch {
 struct call_batch call_batch_of(const struct call_limits *limits, const struct rpc_call *call);
 /* Counts one command. Returns false if the caller has already used up its rate for that method. A
  * batch may exceed the remaining allowance, in which case the caller's next call waits longer. */
-bool call_batch_count(void *batch, enum ledger_command_kind kind, struct error *error);
+[[nodiscard]] bool call_batch_count(void *batch, enum ledger_command_kind kind,
+                                    struct error *error);
 void call_batch_charge(const struct call_batch *batch);
 
 /* Returns the key that identifies the caller for fair queuing (core/proposal.h). */

@@ -35,8 +35,9 @@ void cluster_guard_format_identity(char text[GUARD_IDENTITY_BYTES], uint64_t clu
 void cluster_guard_open(struct cluster_guard *guard, const struct core *core);
 /* Stores the predecessor's id if this node lacks it and a peer has reported it. Returns false if
  * the manifest cannot be written. */
-bool cluster_guard_learn_predecessor(struct cluster_guard *guard, struct core *core,
-                                     struct transport *transport, struct error *error);
+[[nodiscard]] bool cluster_guard_learn_predecessor(struct cluster_guard *guard, struct core *core,
+                                                   struct transport *transport,
+                                                   struct error *error);
 
 /* Hooks for rpc_server_config. cluster_guard_check returns false if the call is meant for another
  * node or cluster. cluster_guard_label adds the cluster ids to the response, but does not reveal

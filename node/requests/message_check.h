@@ -25,8 +25,8 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-bool message_check(const ProtobufCMessageDescriptor *descriptor, struct bytes message,
-                   struct error *error);
+[[nodiscard]] bool message_check(const ProtobufCMessageDescriptor *descriptor, struct bytes message,
+                                 struct error *error);
 
 /* The state that is shared while one request and its nested messages are read. */
 struct message_reading {

@@ -11,10 +11,10 @@
 /* Convert the seconds and nanos of a Timestamp or Duration to milliseconds. Both functions return
  * false for a value that is out of range, such as a time before 1970 or after 9999, or a negative
  * duration. `field` is the name to use in the error message. */
-bool proto_time_from(int64_t seconds, int32_t nanos, const char *field, int64_t *ms,
-                     struct error *error);
-bool proto_duration_from(int64_t seconds, int32_t nanos, const char *field, int64_t *ms,
-                         struct error *error);
+[[nodiscard]] bool proto_time_from(int64_t seconds, int32_t nanos, const char *field, int64_t *ms,
+                                   struct error *error);
+[[nodiscard]] bool proto_duration_from(int64_t seconds, int32_t nanos, const char *field,
+                                       int64_t *ms, struct error *error);
 /* Fills `time` and returns it. Returns NULL if `ms` is not positive, so that the field is
  * omitted. */
 Google__Protobuf__Timestamp *proto_time_to(Google__Protobuf__Timestamp *time, int64_t ms);

@@ -18,7 +18,7 @@ struct core;
 
 /* Returns true if the ledger is read-only. `why` then says when and by whom the mode was enabled,
  * and how to disable it. */
-bool read_only_is_on(struct core *core, struct error *why);
+[[nodiscard]] bool read_only_is_on(struct core *core, struct error *why);
 
 /* Returns true if the command is allowed in read-only mode. Revocations are allowed so that an
  * operator can revoke access without first resuming sales. */

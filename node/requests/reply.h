@@ -47,8 +47,8 @@ Holdfast__V1__HistoryRow *reply_change(struct arena *arena, struct bytes sku, ui
  * the other warehouse and adds it. The lookup must not be made from a callback while the ledger is
  * iterating over records. */
 bool reply_lacks_other_end(const Holdfast__V1__HistoryRow *row);
-bool reply_add_other_end(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                         Holdfast__V1__HistoryRow *row, struct error *error);
+[[nodiscard]] bool reply_add_other_end(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                                       Holdfast__V1__HistoryRow *row, struct error *error);
 Holdfast__V1__StockMovements *reply_sums(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                          const struct ledger_kind_sum kinds[HISTORY_KINDS]);
 Holdfast__V1__PastStock *reply_past_stock(struct arena *arena, struct bytes sku, uint32_t warehouse,

@@ -56,6 +56,6 @@ bool disk_scan_is_finished(const struct disk_scan *scan);
 struct scan_position disk_scan_position(const struct disk_scan *scan);
 /* Starts the next step of an unfinished scan. Returns false if the thread pool refuses the step, in
  * which case `on_step` is not called. */
-bool disk_scan_step(struct disk_scan *scan, struct error *error);
+[[nodiscard]] bool disk_scan_step(struct disk_scan *scan, struct error *error);
 
 #endif

@@ -25,8 +25,8 @@ const char *cluster_client_address(const struct peers *peers, uint64_t id);
 
 /* Checks a membership change against the current members with contacts_allow_change. Returns false,
  * and sets `why`, if the change is not allowed. */
-bool cluster_allows_change(const struct peers *peers, const struct replica_change *change,
-                           struct error *why);
+[[nodiscard]] bool cluster_allows_change(const struct peers *peers,
+                                         const struct replica_change *change, struct error *why);
 
 #define DIGEST_TEXT_BYTES 33
 /* Formats `digest` as 32 hexadecimal digits. Returns `text`. */

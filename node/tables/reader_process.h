@@ -42,7 +42,7 @@ struct reader_process {
 
 /* Finds the program `holdfast` relative to the node's executable, and stores its path in
  * `program`. Never searches the PATH, where the program could be from another release. */
-bool reader_process_find(char program[PATH_MAX], struct error *error);
+[[nodiscard]] bool reader_process_find(char program[PATH_MAX], struct error *error);
 
 /* Starts the child, gives it the input and collects its output. Returns when the child has
  * ended. */

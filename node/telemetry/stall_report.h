@@ -17,7 +17,7 @@ struct stall_report {
 /* Returns how long the log or the state has been stalled, or 0 if neither is. */
 uint64_t stall_report_ms(const struct core *core);
 /* Returns true, and sets `message`, if the log or the state is stalled. */
-bool stall_report_describe(const struct core *core, struct error *message);
+[[nodiscard]] bool stall_report_describe(const struct core *core, struct error *message);
 /* Sets `message` if this node is a leader whose commands make no progress. */
 void stall_report_describe_commands(const struct core *core, struct error *message);
 /* Sets `message` if a leader has recently stepped down. */

@@ -49,8 +49,9 @@ void watch_batch_free(struct watch_batch *batch);
 /* Makes the batch cover the position `at`, and reads the next changes from the state if necessary.
  * `at` must not be beyond the end of the applied entries. Sets *is_retained to false if changes
  * after `at` have been purged. Returns false if the state cannot be read. */
-bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t applied_index,
-                      struct ledger_position at, bool *is_retained, struct error *error);
+[[nodiscard]] bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger,
+                                    uint64_t applied_index, struct ledger_position at,
+                                    bool *is_retained, struct error *error);
 static inline struct bytes watch_batch_text(const struct watch_batch *batch, size_t at, size_t len)
 {
     return bytes_of(batch->texts.data + at, len);
@@ -58,7 +59,8 @@ static inline struct bytes watch_batch_text(const struct watch_batch *batch, siz
 /* Reads the change's history row and encodes it as a WatchEvent without a position. Does nothing if
  * the change is already loaded. Sets *is_retained to false if the row has been purged. Returns
  * false if the state cannot be read. */
-bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger, struct watch_change *change,
-                      struct arena *arena, bool *is_retained, struct error *error);
+[[nodiscard]] bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger,
+                                    struct watch_change *change, struct arena *arena,
+                                    bool *is_retained, struct error *error);
 
 #endif

@@ -14,8 +14,8 @@
  * expire. *expiring_lead_ms is set to how long in advance the request wants that warning, or to 0
  * for no warnings. Returns false and sets `error` if the request must fail with
  * INVALID_ARGUMENT. */
-bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *expiring_lead_ms,
-                        struct error *error);
+[[nodiscard]] bool watch_filter_check(const Holdfast__V1__WatchRequest *request,
+                                      int64_t *expiring_lead_ms, struct error *error);
 
 bool watch_wants_stock(const Holdfast__V1__WatchRequest *request, struct bytes sku,
                        uint32_t warehouse);

@@ -28,7 +28,8 @@ struct watch_position {
     bool change_sent;
 };
 
-bool watch_position_read(const char *text, struct watch_position *position, struct error *error);
+[[nodiscard]] bool watch_position_read(const char *text, struct watch_position *position,
+                                       struct error *error);
 /* Appends the position as a string. A terminating NUL follows it, but is not counted in
  * out->len. */
 void watch_position_write(struct buffer *out, const struct watch_position *position);

@@ -93,7 +93,7 @@ int connection_connect(struct connection *connection, const struct sockaddr *add
 int connection_accept(struct connection *connection, uv_stream_t *listener);
 /* Sets the socket options and starts reading. Returns false on failure, and the owner must then
  * close the connection. */
-bool connection_start(struct connection *connection, struct error *error);
+[[nodiscard]] bool connection_start(struct connection *connection, struct error *error);
 
 /* Starts reading from the socket. Returns 0 or a libuv error code. */
 int connection_read(struct connection *connection);

@@ -83,8 +83,8 @@ static inline struct bytes frame_part(const struct frame *frame, size_t i)
 /* Stores in *total_bytes the size of the frame at the start of `input`, or 0 if its prefix is
  * incomplete. Returns false if the input is not a frame or the frame exceeds `limit_bytes`, so the
  * caller can reject it before allocating memory. */
-bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes,
-                   struct error *error);
+[[nodiscard]] bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes,
+                                 struct error *error);
 
 enum frame_kind {
     FRAME_HELLO = 1,
@@ -113,6 +113,7 @@ struct frame_content {
 
 /* Decodes `frame`, which must be exactly one frame as measured by frame_measure. Returns false if
  * it is invalid. */
-bool frame_decode(struct bytes frame, struct frame_content *content, struct error *error);
+[[nodiscard]] bool frame_decode(struct bytes frame, struct frame_content *content,
+                                struct error *error);
 
 #endif

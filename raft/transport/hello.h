@@ -60,7 +60,8 @@ struct member_hosts {
 /* Returns true if `theirs` comes from another node of the same cluster, uses the same protocol
  * version, is not outdated, and is addressed to this node. Otherwise stores the reason in `why`,
  * worded so that it makes sense in the logs of both nodes. */
-bool hello_check(const struct hello *ours, const struct hello *theirs, struct error *why);
+[[nodiscard]] bool hello_check(const struct hello *ours, const struct hello *theirs,
+                               struct error *why);
 
 /* Returns true if the cluster of `successor` descends from that of `ancestor`, through one or more
  * restores or forced recoveries. */

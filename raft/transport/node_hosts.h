@@ -54,7 +54,7 @@ void node_hosts_learn(struct transport *transport, const struct member_hosts *me
 
 /* Returns true if the peer's certificate entitles the peer to send the handshake message `theirs`.
  * Otherwise stores the reason in `why`. `connection` must be an accepted TLS connection. */
-bool node_hosts_admit(const struct connection *connection, const struct hello *theirs,
-                      struct error *why);
+[[nodiscard]] bool node_hosts_admit(const struct connection *connection, const struct hello *theirs,
+                                    struct error *why);
 
 #endif

@@ -190,8 +190,8 @@ void transport_arm_timer(struct transport *transport);
 /* Asks the removed_at and `admit` callbacks whether the sender of an otherwise valid hello may
  * connect. Sets *removed_index to a value other than 0 if the sender was removed from the
  * cluster. */
-bool transport_admits(struct transport *transport, const struct hello *theirs,
-                      uint64_t *removed_index, struct error *why);
+[[nodiscard]] bool transport_admits(struct transport *transport, const struct hello *theirs,
+                                    uint64_t *removed_index, struct error *why);
 void transport_store_hello(struct peer *peer, const struct hello *hello);
 /* Returns `self` with the current ancestry, which a node learns only when it receives a state. */
 struct hello transport_own_hello(const struct transport *transport);
@@ -202,7 +202,7 @@ void transport_report(struct transport *transport, const char *who, const char *
 
 /* accept.c */
 /* Listens on every address that `text` resolves to. */
-bool accept_begin(struct transport *transport, const char *text, struct error *error);
+[[nodiscard]] bool accept_begin(struct transport *transport, const char *text, struct error *error);
 /* Fails the accepted connections whose handshake has timed out. */
 void accept_expire(struct transport *transport, uint64_t now_ms);
 uint64_t accept_deadline(const struct transport *transport);
@@ -221,7 +221,7 @@ uint64_t dial_hello_timeout_ms(const struct transport *transport);
 bool dial_send_hello(struct connection *connection, enum hello_purpose purpose);
 /* Returns true if the hello in an answer is valid, comes from the expected peer, and that peer is
  * admitted. */
-bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why);
+[[nodiscard]] bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why);
 /* Returns the socket address of the outgoing connection, or NULL if the peer is not connected. */
 const struct sockaddr *dial_connected_address(const struct peer *peer);
 

@@ -55,8 +55,8 @@ static inline struct http1_server_session *http1_server_of(struct server_session
 }
 
 /* Implementations of the server_session_type operations. */
-bool http1_server_gather(struct server_session *session, struct buffer *out, size_t target_bytes,
-                         struct error *error);
+[[nodiscard]] bool http1_server_gather(struct server_session *session, struct buffer *out,
+                                       size_t target_bytes, struct error *error);
 void http1_server_answer(struct server_session *session, int32_t stream_id,
                          const struct answer_fields *head, bool has_body);
 void http1_server_resume(struct server_session *session, struct rpc_call *call);

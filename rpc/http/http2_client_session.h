@@ -44,11 +44,12 @@ void http2_client_session_consume(struct rpc_request *request, size_t bytes);
 void http2_client_session_ping(struct http2_client_session *session);
 
 /* Processes bytes that were read from the socket. */
-bool http2_client_session_receive(struct http2_client_session *session, struct bytes data,
-                                  struct error *error);
+[[nodiscard]] bool http2_client_session_receive(struct http2_client_session *session,
+                                                struct bytes data, struct error *error);
 /* Appends pending output to `out`, until none is left or `out` has at least target_bytes. */
-bool http2_client_session_gather(struct http2_client_session *session, struct buffer *out,
-                                 size_t target_bytes, struct error *error);
+[[nodiscard]] bool http2_client_session_gather(struct http2_client_session *session,
+                                               struct buffer *out, size_t target_bytes,
+                                               struct error *error);
 /* Returns whether the session has nothing left to read or send. */
 bool http2_client_session_is_finished(const struct http2_client_session *session);
 size_t http2_client_session_request_count(const struct http2_client_session *session);

@@ -31,8 +31,8 @@
 
 /* Converts JSON to an encoded protobuf message. Returns false and sets `error` if the JSON is
  * invalid. */
-bool message_from_json(const ProtobufCMessageDescriptor *type, struct bytes json,
-                       struct buffer *out, struct error *error);
+[[nodiscard]] bool message_from_json(const ProtobufCMessageDescriptor *type, struct bytes json,
+                                     struct buffer *out, struct error *error);
 
 /* A field that needs an extra check in hand-written JSON. The check depends on the field:
  * - A number must be present, because an omitted number would silently become 0, which is a
@@ -64,15 +64,15 @@ struct json_rules {
 };
 
 /* Like message_from_json, but also enforces `rules`, which may be NULL. */
-bool message_from_json_checked(const ProtobufCMessageDescriptor *type,
-                               const struct json_rules *rules, struct bytes json,
-                               struct buffer *out, struct error *error);
+[[nodiscard]] bool message_from_json_checked(const ProtobufCMessageDescriptor *type,
+                                             const struct json_rules *rules, struct bytes json,
+                                             struct buffer *out, struct error *error);
 
 /* Like message_from_json, but reads a percent-encoded query string such as
  * `sku=TEAPOT&warehouse=1`. A repeated field appears once per value. Nested messages are written as
  * JSON, but Timestamps and Durations are not quoted. */
-bool message_from_query(const ProtobufCMessageDescriptor *type, struct bytes query,
-                        struct buffer *out, struct error *error);
+[[nodiscard]] bool message_from_query(const ProtobufCMessageDescriptor *type, struct bytes query,
+                                      struct buffer *out, struct error *error);
 
 /* Returns the first field of `type` that a key of the query string names, or NULL. */
 const ProtobufCFieldDescriptor *query_find_field(const ProtobufCMessageDescriptor *type,
@@ -80,8 +80,8 @@ const ProtobufCFieldDescriptor *query_find_field(const ProtobufCMessageDescripto
 
 /* Converts an encoded protobuf message to one line of JSON. Unknown fields are omitted. Returns
  * false and sets `error` if the message is invalid or the JSON is too large. */
-bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes message,
-                     struct buffer *out, struct error *error);
+[[nodiscard]] bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes message,
+                                   struct buffer *out, struct error *error);
 
 /*
  * ---- common JSON ----
@@ -92,17 +92,20 @@ bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes messag
  * are never quoted.
  */
 
-bool message_from_common_json(const ProtobufCMessageDescriptor *type,
-                              const struct json_rules *rules, struct bytes json, struct buffer *out,
-                              struct error *error);
+[[nodiscard]] bool message_from_common_json(const ProtobufCMessageDescriptor *type,
+                                            const struct json_rules *rules, struct bytes json,
+                                            struct buffer *out, struct error *error);
 /* Like message_from_query, but ignores unknown keys and parameters with an empty value. */
-bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct bytes query,
-                               struct buffer *out, struct error *error);
+[[nodiscard]] bool message_from_common_query(const ProtobufCMessageDescriptor *type,
+                                             struct bytes query, struct buffer *out,
+                                             struct error *error);
 /* Appends a singular field whose value is a percent-encoded URL path segment. It overrides any
  * earlier value of that field in the message. */
-bool message_add_path_segment(const ProtobufCFieldDescriptor *field, struct bytes part,
-                              struct buffer *out, struct error *error);
-bool message_to_common_json(const ProtobufCMessageDescriptor *type, struct bytes message,
-                            struct buffer *out, struct error *error);
+[[nodiscard]] bool message_add_path_segment(const ProtobufCFieldDescriptor *field,
+                                            struct bytes part, struct buffer *out,
+                                            struct error *error);
+[[nodiscard]] bool message_to_common_json(const ProtobufCMessageDescriptor *type,
+                                          struct bytes message, struct buffer *out,
+                                          struct error *error);
 
 #endif

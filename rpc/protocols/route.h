@@ -48,7 +48,7 @@ const struct route *route_find(const struct route_table *table, const char *verb
 const char *route_allowed_methods(struct route_table *table, struct bytes path);
 
 /* Appends the field values from `path` to the request message. Returns false if one is invalid. */
-bool route_add_fields(const struct route *route, struct bytes path, struct buffer *message,
-                      struct error *error);
+[[nodiscard]] bool route_add_fields(const struct route *route, struct bytes path,
+                                    struct buffer *message, struct error *error);
 
 #endif

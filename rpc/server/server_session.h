@@ -139,8 +139,8 @@ struct server_session {
 
 /* Processes input from the client, which may run handlers. Returns false and sets `error` if the
  * connection must be closed. */
-static inline bool server_session_receive(struct server_session *session, struct bytes data,
-                                          struct error *error)
+[[nodiscard]] static inline bool server_session_receive(struct server_session *session,
+                                                        struct bytes data, struct error *error)
 {
     return session->type->receive(session, data, error);
 }
@@ -155,8 +155,9 @@ static inline void server_session_half_close(struct server_session *session)
 
 /* Appends pending output until `out` holds `target_bytes` or nothing is left. Returns false and
  * sets `error` if the connection must be closed. */
-static inline bool server_session_gather(struct server_session *session, struct buffer *out,
-                                         size_t target_bytes, struct error *error)
+[[nodiscard]] static inline bool server_session_gather(struct server_session *session,
+                                                       struct buffer *out, size_t target_bytes,
+                                                       struct error *error)
 {
     return session->type->gather(session, out, target_bytes, error);
 }

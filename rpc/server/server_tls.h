@@ -34,7 +34,7 @@ void server_tls_write(struct server_connection *connection);
  * ended. */
 bool server_tls_read(struct server_connection *connection, struct bytes *input);
 /* Like server_session_gather, but encrypts the output into the connection's write buffer. */
-bool server_tls_gather(struct server_connection *connection, struct error *error);
+[[nodiscard]] bool server_tls_gather(struct server_connection *connection, struct error *error);
 /* Appends the TLS close alert to the write buffer. */
 void server_tls_end(struct server_connection *connection);
 

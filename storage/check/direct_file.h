@@ -26,7 +26,8 @@ struct direct_file {
 
 /* Opens a file. `path` and `error` must outlive `file`. Call direct_file_close even if opening
  * fails. */
-bool direct_file_open(struct direct_file *file, const char *path, struct error *error);
+[[nodiscard]] bool direct_file_open(struct direct_file *file, const char *path,
+                                    struct error *error);
 /* Like direct_file_open, for a file that is not on a local disk and is read through copy->read. */
 void direct_file_open_copy(struct direct_file *file, const struct copied_file *copy,
                            struct error *error);

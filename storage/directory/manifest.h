@@ -76,7 +76,7 @@ void manifest_encode(const struct manifest *manifest, struct buffer *slot);
 bool manifest_slot_is_valid(struct bytes slot);
 /* Decodes both slots from the file's content, and returns the newest valid record in *manifest.
  * `path` is used only in error messages. */
-bool manifest_choose(struct bytes content, const char *path, struct manifest *manifest,
-                     struct error *error);
+[[nodiscard]] bool manifest_choose(struct bytes content, const char *path,
+                                   struct manifest *manifest, struct error *error);
 
 #endif

@@ -20,10 +20,11 @@ struct note_location {
     uint64_t incarnation;
 };
 
-bool note_store(const struct note_location *location, struct bytes content, struct error *error);
+[[nodiscard]] bool note_store(const struct note_location *location, struct bytes content,
+                              struct error *error);
 /* Appends the note's content to `content`. Sets *found to false if the note is missing or invalid.
  * Returns false only on an I/O error. */
-bool note_load(const struct note_location *location, struct buffer *content, bool *found,
-               struct error *error);
+[[nodiscard]] bool note_load(const struct note_location *location, struct buffer *content,
+                             bool *found, struct error *error);
 
 #endif

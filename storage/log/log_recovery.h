@@ -31,7 +31,8 @@ struct log_recovered {
  * supersedes it. *dropped receives a message about what was discarded, or an empty message if
  * nothing was. On success, the log is synced and only zeros follow its tail.
  */
-bool log_recover(const struct log_store_options *options, log_store_visit visit, void *context,
-                 struct log_recovered *recovered, struct error *dropped, struct error *error);
+[[nodiscard]] bool log_recover(const struct log_store_options *options, log_store_visit visit,
+                               void *context, struct log_recovered *recovered,
+                               struct error *dropped, struct error *error);
 
 #endif

@@ -21,19 +21,20 @@ struct log_segments {
 char *log_segment_path(const char *directory, uint64_t segment);
 
 /* Lists the segments in the directory, ignoring other files. */
-bool log_segments_list(const struct file_system *files, const char *directory,
-                       struct log_segments *segments, struct error *error);
+[[nodiscard]] bool log_segments_list(const struct file_system *files, const char *directory,
+                                     struct log_segments *segments, struct error *error);
 /* Returns true if the directory can be listed, and lacks the segment. */
 bool log_segment_is_missing(const struct file_system *files, const char *directory,
                             uint64_t segment);
 
 /* Removes the segments from `from` to `to` inclusive, in that order, which may be descending. */
-bool log_segments_remove(const struct file_system *files, const char *directory, uint64_t from,
-                         uint64_t to, struct error *error);
+[[nodiscard]] bool log_segments_remove(const struct file_system *files, const char *directory,
+                                       uint64_t from, uint64_t to, struct error *error);
 /* Removes segments in ascending order, and frees their disk space gradually so that concurrent
  * appends are not delayed. This is slower than log_segments_remove. *bytes gets the total size
  * removed. */
-bool log_segments_trim(const struct file_system *files, const char *directory, uint64_t from,
-                       uint64_t to, uint64_t *bytes, struct error *error);
+[[nodiscard]] bool log_segments_trim(const struct file_system *files, const char *directory,
+                                     uint64_t from, uint64_t to, uint64_t *bytes,
+                                     struct error *error);
 
 #endif

@@ -14,12 +14,12 @@
 #include "storage/state_db.h"
 
 /* Removes the lost tables. Fails with ERROR_DAMAGED if one cannot be removed. */
-bool lost_tables_remove(rocksdb_t *db, const char *path, struct error *error);
+[[nodiscard]] bool lost_tables_remove(rocksdb_t *db, const char *path, struct error *error);
 
 /* Removes the lost tables of a database that has just been opened, and warns of each. Such a table
  * may be the only copy of its records, so a node's own is first hard-linked beside the state: table
  * DATA/state.1/000012.sst as DATA/lost-state.1-000012.sst. */
-bool lost_tables_set_aside(rocksdb_t *db, const struct state_db_options *options,
-                           struct error *error);
+[[nodiscard]] bool lost_tables_set_aside(rocksdb_t *db, const struct state_db_options *options,
+                                         struct error *error);
 
 #endif

@@ -34,8 +34,8 @@ void memtables_free(struct memtables *memtables);
 /* Copies the changes into the newest table. A frozen view sees either all of them or none. May
  * block until a table has been flushed. Returns false with the flusher's error if the flusher has
  * failed. */
-bool memtables_commit(struct memtables *memtables, const struct overlay *changes,
-                      uint64_t applied_index, struct error *error);
+[[nodiscard]] bool memtables_commit(struct memtables *memtables, const struct overlay *changes,
+                                    uint64_t applied_index, struct error *error);
 /* Returns the number of bytes that the last commit added to its table. */
 size_t memtables_added_bytes(const struct memtables *memtables);
 /* Returns true if the last commit dropped a flushed table, whose changes are now only in
@@ -94,9 +94,9 @@ void memtables_fail(struct memtables *memtables, const struct error *error);
 void memtables_stop(struct memtables *memtables);
 
 /* Waits until everything committed so far has been flushed. May be called from any thread. */
-bool memtables_flush(struct memtables *memtables, struct error *error);
+[[nodiscard]] bool memtables_flush(struct memtables *memtables, struct error *error);
 /* Returns false with the flusher's error if the flusher has failed. May be called from any
  * thread. */
-bool memtables_check(struct memtables *memtables, struct error *error);
+[[nodiscard]] bool memtables_check(struct memtables *memtables, struct error *error);
 
 #endif

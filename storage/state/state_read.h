@@ -77,8 +77,8 @@ struct state_range {
     bool back;          /* descending order */
     struct bytes *seek; /* see scan_seeking; NULL for other scans */
 };
-bool state_reader_scan(struct state_reader *reader, const struct state_range *range,
-                       store_visit visit, void *context, struct error *error);
+[[nodiscard]] bool state_reader_scan(struct state_reader *reader, const struct state_range *range,
+                                     store_visit visit, void *context, struct error *error);
 
 /* Sets an error of the form "the state database PATH cannot be WHAT: MESSAGE", followed by the
  * remedy. `what` is a participle such as "read", and `message` comes from RocksDB. Frees

@@ -133,7 +133,7 @@ static void close_core(struct sim_node *node)
         }
         node_drop_works(node);
         count_life(node);
-        core_close(&node->core, &ignored);
+        (void)core_close(&node->core, &ignored);
         node->core_is_open = false;
     }
 }

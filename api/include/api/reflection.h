@@ -21,7 +21,7 @@ void reflection_close(struct reflection *reflection);
 /* The ServerReflectionResponse to a ServerReflectionRequest, appended. What can't be had is told
  * within it. False: the message is no such request, or is too large for one, and its call ends
  * with INVALID_ARGUMENT. */
-bool reflection_answer(const struct reflection *reflection, struct bytes request,
-                       struct buffer *response, struct error *error);
+[[nodiscard]] bool reflection_answer(const struct reflection *reflection, struct bytes request,
+                                     struct buffer *response, struct error *error);
 
 #endif

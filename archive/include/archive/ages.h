@@ -23,11 +23,12 @@ struct archive_ages {
 };
 
 /* Loads the timeline's latest intact table into `ages`. Leaves `ages` empty if there is none. */
-bool archive_ages_load(struct archive_store *store, uint64_t timeline, struct archive_ages *ages,
-                       struct error *error);
+[[nodiscard]] bool archive_ages_load(struct archive_store *store, uint64_t timeline,
+                                     struct archive_ages *ages, struct error *error);
 /* Stores the table and removes earlier tables. `writer` identifies the archiver process. */
-bool archive_ages_store(struct archive_store *store, uint64_t timeline, uint64_t writer,
-                        struct archive_ages *ages, struct error *error);
+[[nodiscard]] bool archive_ages_store(struct archive_store *store, uint64_t timeline,
+                                      uint64_t writer, struct archive_ages *ages,
+                                      struct error *error);
 void archive_ages_free(struct archive_ages *ages);
 
 void archive_ages_advance(struct archive_ages *ages, int64_t elapsed_ms);

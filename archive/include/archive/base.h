@@ -42,32 +42,35 @@ static inline size_t archive_chunk_size(uint64_t file_size, size_t chunk)
 }
 
 /* Downloads and decodes a base backup's manifest. The caller frees it, even after a failure. */
-bool archive_manifest_load(struct archive_store *store, uint64_t timeline,
-                           const struct archive_base *base, struct archive_manifest *manifest,
-                           struct error *error);
+[[nodiscard]] bool archive_manifest_load(struct archive_store *store, uint64_t timeline,
+                                         const struct archive_base *base,
+                                         struct archive_manifest *manifest, struct error *error);
 void archive_manifest_free(struct archive_manifest *manifest);
 
 /* Receives the bytes of all files in order. A piece is never empty, and never spans two files. */
 typedef bool (*archive_consume_bytes)(void *context, struct bytes data, struct error *error);
 /* Downloads every file, verifies its size and CRC against the manifest, and passes its bytes to
  * `consume`. */
-bool archive_base_read(struct archive_store *store, const struct archive_manifest *manifest,
-                       archive_consume_bytes consume, void *context, struct error *error);
+[[nodiscard]] bool archive_base_read(struct archive_store *store,
+                                     const struct archive_manifest *manifest,
+                                     archive_consume_bytes consume, void *context,
+                                     struct error *error);
 
 typedef void (*archive_count_bytes)(void *context, uint64_t bytes);
 /* Downloads each file that is not yet verified, and verifies both the archive's checksums and the
  * database's own. If a file is damaged, continues with the other files and then fails with the
  * first error. `count` receives the size of each file that was checked, and may be NULL. */
-bool archive_base_verify(struct archive_store *store, struct archive_manifest *manifest,
-                         archive_count_bytes count, void *context, struct error *error);
+[[nodiscard]] bool archive_base_verify(struct archive_store *store,
+                                       struct archive_manifest *manifest, archive_count_bytes count,
+                                       void *context, struct error *error);
 
 /* ---- chunks ---- */
 
 /* Downloads a chunk, replacing the contents of `data`. */
-bool archive_chunk_get(struct archive_store *store, struct hash128 hash, struct buffer *data,
-                       struct error *error);
-bool archive_chunk_put(struct archive_store *store, struct hash128 hash, struct bytes data,
-                       struct error *error);
+[[nodiscard]] bool archive_chunk_get(struct archive_store *store, struct hash128 hash,
+                                     struct buffer *data, struct error *error);
+[[nodiscard]] bool archive_chunk_put(struct archive_store *store, struct hash128 hash,
+                                     struct bytes data, struct error *error);
 
 struct archive_chunk {
     struct hash128 hash;
@@ -83,17 +86,18 @@ struct archive_chunks {
 };
 
 /* Lists all chunks in the archive. The caller frees the list, even after a failure. */
-bool archive_chunks_list(struct archive_store *store, struct archive_chunks *chunks,
-                         struct error *error);
+[[nodiscard]] bool archive_chunks_list(struct archive_store *store, struct archive_chunks *chunks,
+                                       struct error *error);
 void archive_chunks_free(struct archive_chunks *chunks);
 struct archive_chunk *archive_chunks_find(const struct archive_chunks *chunks, struct hash128 hash);
 /* Fails with ERROR_DAMAGED unless every chunk of the file is listed with the right size. */
-bool archive_chunks_require(const struct archive_chunks *chunks, const struct archive_file *file,
-                            struct error *error);
+[[nodiscard]] bool archive_chunks_require(const struct archive_chunks *chunks,
+                                          const struct archive_file *file, struct error *error);
 
 /* Completes a base backup by storing its manifest, after checking that all its chunks exist. */
-bool archive_base_commit(struct archive_store *store, uint64_t timeline,
-                         const struct archive_base *base, const struct archive_manifest *manifest,
-                         struct error *error);
+[[nodiscard]] bool archive_base_commit(struct archive_store *store, uint64_t timeline,
+                                       const struct archive_base *base,
+                                       const struct archive_manifest *manifest,
+                                       struct error *error);
 
 #endif

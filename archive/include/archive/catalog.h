@@ -96,8 +96,8 @@ struct archive_catalog {
 
 /* Builds the catalog by listing the archive. Fails with ERROR_PRECONDITION if the destination is
  * not an archive. The caller frees the catalog, even after a failure. */
-bool archive_catalog_load(struct archive_store *store, struct archive_catalog *catalog,
-                          struct error *error);
+[[nodiscard]] bool archive_catalog_load(struct archive_store *store,
+                                        struct archive_catalog *catalog, struct error *error);
 void archive_catalog_free(struct archive_catalog *catalog);
 /* Returns the timeline with this id, or NULL. */
 const struct archive_timeline *archive_catalog_find(const struct archive_catalog *catalog,
@@ -111,12 +111,13 @@ const struct archive_timeline *archive_current_timeline(const struct archive_cat
 /* ---- restore points ---- */
 
 /* Fails with ERROR_ARGUMENT if the archive has no such timeline. */
-bool archive_require_timeline(const struct archive_catalog *catalog, uint64_t id,
-                              struct error *error);
+[[nodiscard]] bool archive_require_timeline(const struct archive_catalog *catalog, uint64_t id,
+                                            struct error *error);
 /* Fails if a restore cannot choose a timeline by default. That is the case if the archive is empty,
  * all timelines are abandoned, timelines have diverged, or a lost origin leaves their order
  * unknown. */
-bool archive_require_default(const struct archive_catalog *catalog, struct error *error);
+[[nodiscard]] bool archive_require_default(const struct archive_catalog *catalog,
+                                           struct error *error);
 
 /* The point that a restore asks for. At most one of index and time_ms is set. A zero-initialized
  * target means the end of the current timeline. */
@@ -139,14 +140,16 @@ struct archive_point {
  * archive or in a gap, and with ERROR_DAMAGED if a missing object is the reason. The error message
  * says what can be restored. If the target names no timeline, call archive_divergence_find
  * first. */
-bool archive_choose(const struct archive_catalog *catalog, const struct archive_target *target,
-                    struct archive_point *point, struct error *error);
+[[nodiscard]] bool archive_choose(const struct archive_catalog *catalog,
+                                  const struct archive_target *target, struct archive_point *point,
+                                  struct error *error);
 /* Like archive_choose, for a target with a time, but also handles timelines whose ledger time was
  * set back. For those, it has to download segments. Fails with ERROR_ARGUMENT if the time is
  * ambiguous. */
-bool archive_choose_time(struct archive_store *store, const struct archive_catalog *catalog,
-                         const struct archive_target *target, struct archive_point *point,
-                         struct error *error);
+[[nodiscard]] bool archive_choose_time(struct archive_store *store,
+                                       const struct archive_catalog *catalog,
+                                       const struct archive_target *target,
+                                       struct archive_point *point, struct error *error);
 /* Switches the point to the previous base backup, as a fallback if the current one is damaged.
  * Returns false if there is no previous base backup, or if the log between the two is
  * incomplete. */

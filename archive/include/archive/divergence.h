@@ -21,18 +21,20 @@ struct archive_ancestor {
 /* Stores the fork object of the new timeline `id`, which records how far every other timeline had
  * advanced when the new one was created. Call this before archive_timeline_create. `created_ms` is
  * the fork time for timelines that are not in `ancestors`. */
-bool archive_fork_store(struct archive_store *store, const struct archive_catalog *catalog,
-                        uint64_t id, int64_t created_ms, const struct archive_ancestor *ancestors,
-                        size_t ancestor_count, struct error *error);
+[[nodiscard]] bool archive_fork_store(struct archive_store *store,
+                                      const struct archive_catalog *catalog, uint64_t id,
+                                      int64_t created_ms, const struct archive_ancestor *ancestors,
+                                      size_t ancestor_count, struct error *error);
 
 /* Sets diverges_from and replaced_ms in each timeline. If a lost or damaged object prevents the
  * comparison, the timeline is treated as diverged. */
-bool archive_divergence_find(struct archive_store *store, struct archive_catalog *catalog,
-                             struct error *error);
+[[nodiscard]] bool archive_divergence_find(struct archive_store *store,
+                                           struct archive_catalog *catalog, struct error *error);
 
 /* Marks a timeline as abandoned, or removes the mark. Fails with ERROR_ARGUMENT if there is no such
  * timeline, or if abandoning it would leave no timeline to restore by default. */
-bool archive_abandon(struct archive_store *store, const struct archive_catalog *catalog,
-                     uint64_t id, bool is_abandoned, struct error *error);
+[[nodiscard]] bool archive_abandon(struct archive_store *store,
+                                   const struct archive_catalog *catalog, uint64_t id,
+                                   bool is_abandoned, struct error *error);
 
 #endif

@@ -45,19 +45,22 @@ typedef bool (*archive_visit_entry)(void *context, const struct archive_entry *e
 /* Visits the entries after the point's base backup, up to the point, in order and once each.
  * Verifies that each segment continues the previous one. If a segment is damaged or missing, tries
  * every other copy of its entries. Safe to call while an archiver is running. */
-bool archive_log_read(struct archive_store *store, const struct archive_point *point,
-                      archive_visit_entry visit, void *context, struct error *error);
+[[nodiscard]] bool archive_log_read(struct archive_store *store, const struct archive_point *point,
+                                    archive_visit_entry visit, void *context, struct error *error);
 
 /* Like archive_log_read, for the entries from first_index to last_index. The range may be empty. */
-bool archive_log_read_range(struct archive_store *store, const struct archive_timeline *timeline,
-                            uint64_t first_index, uint64_t last_index, archive_visit_entry visit,
-                            void *context, struct error *error);
+[[nodiscard]] bool archive_log_read_range(struct archive_store *store,
+                                          const struct archive_timeline *timeline,
+                                          uint64_t first_index, uint64_t last_index,
+                                          archive_visit_entry visit, void *context,
+                                          struct error *error);
 
 /* Visits the entries of one segment. Before the first visit, sets *previous to the entry that
  * precedes the segment. */
-bool archive_segment_read(struct archive_store *store, uint64_t timeline,
-                          const struct archive_segment *segment, struct archive_link *previous,
-                          archive_visit_entry visit, void *context, struct error *error);
+[[nodiscard]] bool archive_segment_read(struct archive_store *store, uint64_t timeline,
+                                        const struct archive_segment *segment,
+                                        struct archive_link *previous, archive_visit_entry visit,
+                                        void *context, struct error *error);
 
 /* ---- writing ---- */
 
@@ -79,9 +82,9 @@ void archive_batch_add(struct archive_batch *batch, const struct archive_entry *
 /* Appends the entries of `next`, which must directly follow those of `batch`. */
 void archive_batch_append(struct archive_batch *batch, const struct archive_batch *next);
 /* Stores a non-empty batch as a segment, and fills in `segment`. */
-bool archive_batch_put(struct archive_store *store, uint64_t timeline, uint64_t writer,
-                       const struct archive_batch *batch, struct archive_segment *segment,
-                       struct error *error);
+[[nodiscard]] bool archive_batch_put(struct archive_store *store, uint64_t timeline,
+                                     uint64_t writer, const struct archive_batch *batch,
+                                     struct archive_segment *segment, struct error *error);
 void archive_batch_free(struct archive_batch *batch);
 
 #endif

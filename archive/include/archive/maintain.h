@@ -11,23 +11,25 @@
 
 /* Initializes an empty destination as an archive. Does nothing if it already is one. Fails with
  * ERROR_PRECONDITION if the destination contains anything else. */
-bool archive_create(struct archive_store *store, struct error *error);
+[[nodiscard]] bool archive_create(struct archive_store *store, struct error *error);
 /* Like archive_create, but fails with ERROR_PRECONDITION for a directory that has no archive yet,
  * because it could be the mount point of a missing volume. */
-bool archive_resume(struct archive_store *store, struct error *error);
+[[nodiscard]] bool archive_resume(struct archive_store *store, struct error *error);
 /* Adds a timeline to the archive by storing its origin object. That object records the id,
  * sequence, predecessor, witness and creator from struct archive_timeline (catalog.h). */
-bool archive_timeline_create(struct archive_store *store, const struct archive_timeline *timeline,
-                             struct error *error);
+[[nodiscard]] bool archive_timeline_create(struct archive_store *store,
+                                           const struct archive_timeline *timeline,
+                                           struct error *error);
 /* Confirms that the timeline is still in the archive, normally with a single read. If the origin is
  * lost but a base backup remains, stores the origin again. Fails with ERROR_DAMAGED if the timeline
  * is gone. */
-bool archive_timeline_confirm(struct archive_store *store, const struct archive_timeline *timeline,
-                              struct error *error);
+[[nodiscard]] bool archive_timeline_confirm(struct archive_store *store,
+                                            const struct archive_timeline *timeline,
+                                            struct error *error);
 /* Records a step, which is a log entry at which ledger time was set back. Call this before storing
  * that entry. */
-bool archive_step_store(struct archive_store *store, uint64_t timeline,
-                        const struct archive_step *step, struct error *error);
+[[nodiscard]] bool archive_step_store(struct archive_store *store, uint64_t timeline,
+                                      const struct archive_step *step, struct error *error);
 
 struct archive_findings {
     void (*damage)(void *context, const char *message);
@@ -39,12 +41,15 @@ struct archive_findings {
 
 /* Reads every object that a restore could need, and reports each missing or damaged one to
  * `findings`. Returns false only if the destination cannot be read. */
-bool archive_verify(struct archive_store *store, const struct archive_catalog *catalog,
-                    struct archive_findings *findings, struct error *error);
+[[nodiscard]] bool archive_verify(struct archive_store *store,
+                                  const struct archive_catalog *catalog,
+                                  struct archive_findings *findings, struct error *error);
 
 /* Records the time of a successful check, and removes the records of all other checks. */
-bool archive_check_record(struct archive_store *store, int64_t now_ms, struct error *error);
+[[nodiscard]] bool archive_check_record(struct archive_store *store, int64_t now_ms,
+                                        struct error *error);
 /* Sets *time_ms to the time of the last successful check, or to 0 if none is recorded. */
-bool archive_last_check_time(struct archive_store *store, int64_t *time_ms, struct error *error);
+[[nodiscard]] bool archive_last_check_time(struct archive_store *store, int64_t *time_ms,
+                                           struct error *error);
 
 #endif

@@ -43,9 +43,9 @@ struct archive_pruned {
  * point of each timeline. Removes all others. Removes nothing if a base backup that would be kept
  * is incomplete, or if the base backup that replaces earlier ones is damaged or fails try_restore.
  * An archiver must first call archive_divergence_find on the catalog. */
-bool archive_prune(struct archive_store *store, const struct archive_catalog *catalog,
-                   const struct archive_retention *retention, struct archive_pruned *pruned,
-                   struct error *error);
+[[nodiscard]] bool archive_prune(struct archive_store *store, const struct archive_catalog *catalog,
+                                 const struct archive_retention *retention,
+                                 struct archive_pruned *pruned, struct error *error);
 
 /* Returns the most recent base backup, and sets *age_ms to its age. The timeline must have at least
  * one base backup. */

@@ -41,13 +41,14 @@ void archive_store_retry_reads(struct archive_store *store, archive_report_retry
 
 /* Stores an object. Succeeds without writing if an intact object with this name exists, and
  * replaces a damaged one. */
-bool archive_store_put(struct archive_store *store, const char *name, struct bytes content,
-                       struct error *error);
+[[nodiscard]] bool archive_store_put(struct archive_store *store, const char *name,
+                                     struct bytes content, struct error *error);
 /* Downloads and verifies an object, replacing the contents of `content`. */
-bool archive_store_get(struct archive_store *store, const char *name, struct buffer *content,
-                       struct error *error);
+[[nodiscard]] bool archive_store_get(struct archive_store *store, const char *name,
+                                     struct buffer *content, struct error *error);
 /* Removes an object. Also succeeds if the object does not exist. */
-bool archive_store_remove(struct archive_store *store, const char *name, struct error *error);
+[[nodiscard]] bool archive_store_remove(struct archive_store *store, const char *name,
+                                        struct error *error);
 
 struct archive_object {
     const char *name; /* the full name; valid only during the callback */
@@ -59,7 +60,8 @@ struct archive_object {
 typedef bool (*archive_visit_object)(void *context, const struct archive_object *object,
                                      struct error *error);
 /* Visits every object below `folder`, which is "" or ends with '/', in any order. */
-bool archive_store_list(struct archive_store *store, const char *folder, archive_visit_object visit,
-                        void *context, struct error *error);
+[[nodiscard]] bool archive_store_list(struct archive_store *store, const char *folder,
+                                      archive_visit_object visit, void *context,
+                                      struct error *error);
 
 #endif

@@ -116,7 +116,7 @@ extern const struct reply_shape REPLY_UPGRADE;
 extern const struct reply_shape REPLY_TIME_CONFIRMATION;
 
 /* Decodes a WatchEvent. Returns false and sets `error` if the message is malformed. */
-bool decode_event(hf_event *event, struct bytes message, struct error *error);
+[[nodiscard]] bool decode_event(hf_event *event, struct bytes message, struct error *error);
 
 /* These functions allocate the `items` arrays that a reply fills in: one item for each command, or
  * for each key. */

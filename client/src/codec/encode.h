@@ -43,23 +43,23 @@ void encode_resent(struct buffer *out);
  * ReserveRequest. A batch becomes an ExecuteRequest.
  * Stores each command's request id and requested_at_ms in `results`. The ids are allocated in
  * `id_arena`, and are generated for commands that have none. */
-bool encode_commands(struct buffer *out, const struct given_commands *given,
-                     const struct encode_defaults *defaults, hf_result *results,
-                     struct arena *id_arena, struct error *error);
+[[nodiscard]] bool encode_commands(struct buffer *out, const struct given_commands *given,
+                                   const struct encode_defaults *defaults, hf_result *results,
+                                   struct arena *id_arena, struct error *error);
 /* Returns the path of the method for these commands. encode_commands must have succeeded. */
 const char *encode_commands_path(const struct given_commands *given);
 /* Returns the kind of a single command, which is sent with its own method. Returns 0 for a batch,
  * which is sent with Execute. */
 hf_command_kind encode_single_kind(const struct given_commands *given);
 /* Validates the commands without encoding them. encode_commands makes the same checks. */
-bool encode_check_commands(const struct given_commands *given, struct error *error);
-bool encode_check_lines(const hf_line *lines, size_t count, struct error *error);
+[[nodiscard]] bool encode_check_commands(const struct given_commands *given, struct error *error);
+[[nodiscard]] bool encode_check_lines(const hf_line *lines, size_t count, struct error *error);
 
 /* Copies a struct from an application that may have been built with another version of the struct.
  * `given` has given_size bytes. `copy` has `size` bytes, and must be zeroed. Returns false if
  * `given` has a nonzero byte beyond `size`, which means that it sets an unknown field. */
-bool encode_copy_sized(void *copy, size_t size, const void *given, size_t given_size,
-                       struct error *error);
+[[nodiscard]] bool encode_copy_sized(void *copy, size_t size, const void *given, size_t given_size,
+                                     struct error *error);
 
 /* Describes a read method of ledger.proto. codecs.h has one for each, such as READ_GET_STOCK. */
 struct read_method {
@@ -69,29 +69,33 @@ struct read_method {
 };
 
 /* Encodes a read with its consistency options. `options` may be NULL. */
-bool encode_read(struct buffer *out, const struct read_method *method, const void *request,
-                 const hf_call_options *options, struct error *error);
+[[nodiscard]] bool encode_read(struct buffer *out, const struct read_method *method,
+                               const void *request, const hf_call_options *options,
+                               struct error *error);
 /* Appends max_age to a read with hf_max_age, which encode_read has encoded as linearizable. */
-bool encode_max_age(struct buffer *out, const struct read_method *method, const void *request,
-                    int64_t max_age_ms, struct error *error);
+[[nodiscard]] bool encode_max_age(struct buffer *out, const struct read_method *method,
+                                  const void *request, int64_t max_age_ms, struct error *error);
 
 /* Helpers for the generated encoders. Each put_* function validates the list that it writes. */
-bool encode_check_list(const char *name, const void *items, size_t count, struct error *error);
-bool encode_check_page(uint32_t page_size, struct error *error);
-bool put_line_list(struct message *message, uint32_t number, const char *name, const hf_line *lines,
-                   size_t count, struct error *error);
-bool put_stock_key_list(struct message *message, uint32_t number, const char *name,
-                        const hf_stock_key *keys, size_t count, struct error *error);
-bool put_purchase_limit_list(struct message *message, uint32_t number, const char *name,
-                             const hf_purchase_limit *limits, size_t count, struct error *error);
-bool put_text_list(struct message *message, uint32_t number, const char *name,
-                   const char *const *texts, size_t count, struct error *error);
-bool put_u32_list(struct message *message, uint32_t number, const char *name,
-                  const uint32_t *values, size_t count, struct error *error);
+[[nodiscard]] bool encode_check_list(const char *name, const void *items, size_t count,
+                                     struct error *error);
+[[nodiscard]] bool encode_check_page(uint32_t page_size, struct error *error);
+[[nodiscard]] bool put_line_list(struct message *message, uint32_t number, const char *name,
+                                 const hf_line *lines, size_t count, struct error *error);
+[[nodiscard]] bool put_stock_key_list(struct message *message, uint32_t number, const char *name,
+                                      const hf_stock_key *keys, size_t count, struct error *error);
+[[nodiscard]] bool put_purchase_limit_list(struct message *message, uint32_t number,
+                                           const char *name, const hf_purchase_limit *limits,
+                                           size_t count, struct error *error);
+[[nodiscard]] bool put_text_list(struct message *message, uint32_t number, const char *name,
+                                 const char *const *texts, size_t count, struct error *error);
+[[nodiscard]] bool put_u32_list(struct message *message, uint32_t number, const char *name,
+                                const uint32_t *values, size_t count, struct error *error);
 
 /* encode_watch encodes a WatchRequest without its start position. encode_watch_from appends the
  * position for each attempt. */
-bool encode_watch(struct buffer *out, const hf_watch_options *options, struct error *error);
+[[nodiscard]] bool encode_watch(struct buffer *out, const hf_watch_options *options,
+                                struct error *error);
 void encode_watch_from(struct buffer *out, const char *position, bool from_oldest);
 
 /* Encodes a VerifyRequest. Cannot fail. */

@@ -166,7 +166,7 @@ static inline void put_named_lots(struct message *message, uint32_t number,
 
 /* Returns true if the message is within the size limit. Otherwise clears the buffer, sets `error`
  * and returns false. */
-static inline bool message_fits(struct message *message, struct error *error)
+[[nodiscard]] static inline bool message_fits(struct message *message, struct error *error)
 {
     if (message->size <= ENCODE_MAX_BYTES) {
         return true;

@@ -25,28 +25,28 @@ struct backup_directory {
 
 /* Creates and locks DIR.part. Fails if `path` (DIR) already exists. After a failure, do not call
  * backup_directory_close. */
-bool backup_directory_open(struct backup_directory *directory, const char *path,
-                           struct error *error);
+[[nodiscard]] bool backup_directory_open(struct backup_directory *directory, const char *path,
+                                         struct error *error);
 /* Frees the struct's resources. Also deletes DIR.part, unless backup_directory_commit has renamed
  * it. */
 void backup_directory_close(struct backup_directory *directory);
 
 /* Deletes all files written so far, so that the backup can start over. */
-bool backup_directory_clear(struct backup_directory *directory, struct error *error);
+[[nodiscard]] bool backup_directory_clear(struct backup_directory *directory, struct error *error);
 
 /* Creates a file in the state subdirectory, for the following writes. Rejects a name that could
  * refer to a file outside that directory. */
-bool backup_directory_begin(struct backup_directory *directory, const char *name,
-                            struct error *error);
-bool backup_directory_write(struct backup_directory *directory, struct bytes data,
-                            struct error *error);
+[[nodiscard]] bool backup_directory_begin(struct backup_directory *directory, const char *name,
+                                          struct error *error);
+[[nodiscard]] bool backup_directory_write(struct backup_directory *directory, struct bytes data,
+                                          struct error *error);
 /* Syncs and closes the current file. */
-bool backup_directory_end(struct backup_directory *directory, struct error *error);
+[[nodiscard]] bool backup_directory_end(struct backup_directory *directory, struct error *error);
 /* Writes the backup's description file. Call it after all state files have been written. */
-bool backup_directory_describe(struct backup_directory *directory, struct bytes description,
-                               struct error *error);
+[[nodiscard]] bool backup_directory_describe(struct backup_directory *directory,
+                                             struct bytes description, struct error *error);
 
 /* Syncs DIR.part and renames it to DIR. Call it after the backup has been verified. */
-bool backup_directory_commit(struct backup_directory *directory, struct error *error);
+[[nodiscard]] bool backup_directory_commit(struct backup_directory *directory, struct error *error);
 
 #endif

@@ -26,6 +26,7 @@ struct bootstrap_files {
 
 /* Creates the directory and writes all files. Returns false on failure. If an incomplete directory
  * is left behind, the error says so. */
-bool bootstrap_files_write(const struct bootstrap_files *bootstrap_files, struct error *error);
+[[nodiscard]] bool bootstrap_files_write(const struct bootstrap_files *bootstrap_files,
+                                         struct error *error);
 
 #endif

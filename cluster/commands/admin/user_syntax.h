@@ -19,8 +19,8 @@
 
 /* Parses a grant. Modifies `word` in place: grant->sku_prefix, `*warehouse` and `*channel` point
  * into it. Each of the three is NULL if the grant omits that part. */
-bool parse_grant(char *word, hf_grant *grant, const char **warehouse, const char **channel,
-                 struct error *error);
+[[nodiscard]] bool parse_grant(char *word, hf_grant *grant, const char **warehouse,
+                               const char **channel, struct error *error);
 /* Appends a list such as "sell, stock@2:TEA", or "none" if there are no grants. `channels` is NULL,
  * or holds the sales channel of each grant, like hf_request.grant_channels. */
 void append_grants(struct buffer *out, const hf_grant *grants, const char *const *channels,
@@ -30,8 +30,8 @@ void append_grants(struct buffer *out, const hf_grant *grants, const char *const
  * limits. A limit that begins with a method name applies to that method, and any other limit to all
  * calls. Each node enforces the limits separately. Modifies `text` in place: the method names point
  * into it. */
-bool parse_limits(char *text, hf_call_limit limits[LIMIT_CALL_LIMITS], size_t *count,
-                  struct error *error);
+[[nodiscard]] bool parse_limits(char *text, hf_call_limit limits[LIMIT_CALL_LIMITS], size_t *count,
+                                struct error *error);
 void append_limits(struct buffer *out, const hf_call_limit *limits, size_t count);
 
 #endif

@@ -30,7 +30,8 @@ struct attachment {
 
 /* Chooses the timeline and fills in `attachment`. Creates the archive and the timeline if
  * necessary. Fails with ERROR_PRECONDITION or ERROR_NEWER if retrying will not help. */
-bool attach(struct archiver *archiver, struct attachment *attachment, struct error *error);
+[[nodiscard]] bool attach(struct archiver *archiver, struct attachment *attachment,
+                          struct error *error);
 
 /* Sets an ERROR_PRECONDITION which says that the node belongs to another cluster. `has_same_id` is
  * true if that cluster has the archived cluster's id but a different history. Always returns

@@ -34,6 +34,6 @@ struct base_copy {
     bool has_damaged_source; /* the node sent a damaged file */
 };
 
-bool base_copy_run(struct base_copy *copy, struct error *error);
+[[nodiscard]] bool base_copy_run(struct base_copy *copy, struct error *error);
 
 #endif

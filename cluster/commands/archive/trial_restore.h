@@ -33,7 +33,8 @@ struct trial_restore {
                     "Path to holdfastd (default: next to this program, then $PATH)")
 
 /* Fails with ERROR_ARGUMENT if holdfastd is needed and cannot be found. */
-bool trial_restore_is_possible(const struct trial_restore *trial, struct error *error);
+[[nodiscard]] bool trial_restore_is_possible(const struct trial_restore *trial,
+                                             struct error *error);
 /* Restores the archive to `point`, and then deletes the temporary directory. Fails with
  * ERROR_ARGUMENT if holdfastd cannot be found, the directory cannot be created, or there is too
  * little free space.
@@ -41,10 +42,10 @@ bool trial_restore_is_possible(const struct trial_restore *trial, struct error *
  * If the point's base backup cannot be restored, holdfastd falls back to an earlier base backup. If
  * needs_headroom is set, this function fails with ERROR_DAMAGED instead, because the free space was
  * not checked for the earlier backup. */
-bool trial_restore_run(struct trial_restore *trial, const struct archive_point *point,
-                       struct error *error);
+[[nodiscard]] bool trial_restore_run(struct trial_restore *trial, const struct archive_point *point,
+                                     struct error *error);
 /* Fails with ERROR_DAMAGED if the last trial_restore_run fell back to an earlier base backup. */
-bool trial_restore_used_base(const struct trial_restore *trial, const struct archive_point *point,
-                             struct error *error);
+[[nodiscard]] bool trial_restore_used_base(const struct trial_restore *trial,
+                                           const struct archive_point *point, struct error *error);
 
 #endif

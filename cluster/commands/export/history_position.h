@@ -21,7 +21,7 @@ struct history_position {
 
 /* Finds the newest change in the file at `path`. Returns false if the file cannot be read or is not
  * a history export. */
-bool history_position_read(const char *path, struct history_position *position,
-                           struct error *error);
+[[nodiscard]] bool history_position_read(const char *path, struct history_position *position,
+                                         struct error *error);
 
 #endif

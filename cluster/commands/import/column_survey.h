@@ -32,12 +32,13 @@ struct column_survey *column_survey_begin(const struct table_file *file,
                                           size_t quantity_column);
 /* Examines the current row, which the reader has accepted. Returns false if the row would be added
  * to an earlier row with the same SKU, although the two differ in an unread column. */
-bool column_survey_add(struct column_survey *survey, struct error *error);
+[[nodiscard]] bool column_survey_add(struct column_survey *survey, struct error *error);
 /* Examines a row that the reader has left out, which may be the heading of a section. */
 void column_survey_add_skipped(struct column_survey *survey);
 /* Checks the columns after the last row. On failure, *line is a line that shows the problem. */
-bool column_survey_check(const struct column_survey *survey, const struct locations *locations,
-                         uint64_t *line, struct error *error);
+[[nodiscard]] bool column_survey_check(const struct column_survey *survey,
+                                       const struct locations *locations, uint64_t *line,
+                                       struct error *error);
 void column_survey_free(struct column_survey *survey);
 
 #endif

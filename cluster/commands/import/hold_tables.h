@@ -48,7 +48,7 @@ bool hold_table_find_status(struct bytes word, enum row_state *state);
 
 /* Reads the state of the current row. Returns false and sets `error` if the row has an unknown
  * status or belongs to a change log. `confirm` selects the advice. */
-bool hold_table_row_state(const struct table_file *file, bool confirm, enum row_state *state,
-                          struct error *error);
+[[nodiscard]] bool hold_table_row_state(const struct table_file *file, bool confirm,
+                                        enum row_state *state, struct error *error);
 
 #endif

@@ -37,8 +37,8 @@ bool item_list_read(struct item_list *list, const struct import *import, struct 
  * name column, and the barcode column follows it. Does nothing if both cells are empty. Never
  * replaces a name or barcode that is already in the list. If one cell is invalid, returns false,
  * but still stores the other cell if that is valid. */
-bool item_list_take(struct item_list *list, struct bytes sku, const struct table_file *file,
-                    size_t first, struct error *error);
+[[nodiscard]] bool item_list_take(struct item_list *list, struct bytes sku,
+                                  const struct table_file *file, size_t first, struct error *error);
 
 /* Records the name that the current row had when it was exported. Call it before item_list_take,
  * which then replaces an earlier row's name if that was not edited. */

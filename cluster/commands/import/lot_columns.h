@@ -92,9 +92,9 @@ bool lot_columns_is_expiry_heading(struct bytes heading);
 bool lot_columns_has_passed(struct bytes cell, int64_t now_ms);
 
 /* Reads a lot id from any column. An empty cell gives an empty id. */
-bool lot_id_read(const struct table_file *file, size_t column, struct bytes *lot,
-                 struct error *error);
-bool lot_cells_read(const struct lot_columns *columns, const struct table_file *file,
-                    struct lot_cells *cells, struct error *error);
+[[nodiscard]] bool lot_id_read(const struct table_file *file, size_t column, struct bytes *lot,
+                               struct error *error);
+[[nodiscard]] bool lot_cells_read(const struct lot_columns *columns, const struct table_file *file,
+                                  struct lot_cells *cells, struct error *error);
 
 #endif

@@ -77,23 +77,24 @@ struct lot_row {
     struct hash128 hash; /* a hash of the row's lot-related cells */
 };
 /* Reads the current row's lot-related cells, and sets row->group and row->hash. */
-bool lot_rows_take(struct lot_rows *rows, const struct import *import,
-                   const struct table_file *file, struct lot_row *row, struct error *error);
+[[nodiscard]] bool lot_rows_take(struct lot_rows *rows, const struct import *import,
+                                 const struct table_file *file, struct lot_row *row,
+                                 struct error *error);
 /* Reads a row that describes a lot but gives it no quantity. Does not set row->group. */
-bool lot_rows_take_record(struct lot_rows *rows, const struct table_file *file, struct lot_row *row,
-                          struct error *error);
+[[nodiscard]] bool lot_rows_take_record(struct lot_rows *rows, const struct table_file *file,
+                                        struct lot_row *row, struct error *error);
 /* Merges the group `other` into *group. If both have the same lot, `may_sum` allows adding up the
  * quantities. Without it, the merge fails with ERROR_PRECONDITION. Messages in `why` have no
  * subject ("repeats the lot of line 3"), so the caller must put the SKU in front. */
-bool lot_rows_merge(struct lot_rows *rows, uint32_t *group, uint32_t other, bool may_sum,
-                    struct error *why);
+[[nodiscard]] bool lot_rows_merge(struct lot_rows *rows, uint32_t *group, uint32_t other,
+                                  bool may_sum, struct error *why);
 
 /* Records that the current row is skipped. If the row names a lot, adds its stock level to
  * `incomplete`. Importing the level's other rows would set the skipped lot's quantity to 0. After
  * the last row, the caller must therefore call lot_rows_refuse_incomplete for each incomplete level
  * that has other rows. */
-bool lot_rows_skip(struct lot_rows *rows, const struct import *import,
-                   const struct table_file *file, struct error *error);
+[[nodiscard]] bool lot_rows_skip(struct lot_rows *rows, const struct import *import,
+                                 const struct table_file *file, struct error *error);
 /* Adds an error about a stock level's skipped row. `number` is the level's index in
  * `incomplete`. */
 void lot_rows_refuse_incomplete(const struct lot_rows *rows, const struct import *import,

@@ -44,11 +44,12 @@ struct order_statuses {
 bool order_statuses_begin(struct order_statuses *statuses, const struct import *import,
                           const struct table_file *file, struct line_errors *line_errors);
 /* Reads the statuses of the current row. */
-bool order_statuses_read_row(struct order_statuses *statuses, const struct table_file *file,
-                             enum row_action *action, struct error *error);
+[[nodiscard]] bool order_statuses_read_row(struct order_statuses *statuses,
+                                           const struct table_file *file, enum row_action *action,
+                                           struct error *error);
 /* Call this instead for a row that an option skips, because it may have its order's statuses. */
-bool order_statuses_skip_row(struct order_statuses *statuses, const struct table_file *file,
-                             struct error *error);
+[[nodiscard]] bool order_statuses_skip_row(struct order_statuses *statuses,
+                                           const struct table_file *file, struct error *error);
 /* After the last row, adds an error for each order whose status is missing. */
 bool order_statuses_check(const struct order_statuses *statuses, struct line_errors *line_errors);
 struct order_decision order_statuses_decide(const struct order_statuses *statuses, const char *id);

@@ -17,8 +17,9 @@ bool shopify_orders_detect(const struct table_file *file, const struct column_ch
  * example as a stock list. Call it after opening the file `name` with `form`, whose `headings` must
  * be set. `file` is NULL if no layout fits, and `error` then replaces the advice to use --map.
  */
-bool shopify_orders_check_use(const struct table_file *file, const char *name,
-                              const struct table_form *form, bool confirm, struct error *error);
+[[nodiscard]] bool shopify_orders_check_use(const struct table_file *file, const char *name,
+                                            const struct table_form *form, bool confirm,
+                                            struct error *error);
 
 /* Returns true if the column is read from a cell that only an order's first row fills in. */
 bool shopify_orders_is_order_status(const struct table_file *file, enum hold_column column);
@@ -35,10 +36,11 @@ enum shopify_line_status { SHOPIFY_LINE_PENDING, SHOPIFY_LINE_PARTIAL, SHOPIFY_L
 
 /* These two read the current row of a file with shopify_orders_layout. An unknown status is an
  * error. */
-bool shopify_orders_read_order(const struct table_file *file, enum shopify_order_status *status,
-                               struct error *error);
-bool shopify_orders_read_line(const struct table_file *file, enum shopify_line_status *status,
-                              struct error *error);
+[[nodiscard]] bool shopify_orders_read_order(const struct table_file *file,
+                                             enum shopify_order_status *status,
+                                             struct error *error);
+[[nodiscard]] bool shopify_orders_read_line(const struct table_file *file,
+                                            enum shopify_line_status *status, struct error *error);
 
 /* Returns true if the current row has a positive outstanding balance. A line that was removed from
  * a paid order seems to stay pending in the export, and its price becomes that balance. */

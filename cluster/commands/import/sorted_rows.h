@@ -19,17 +19,17 @@ struct sorted_rows *sorted_rows_open(struct error *error);
 void sorted_rows_close(struct sorted_rows *rows); /* accepts NULL */
 
 /* Begins another run. No run may be left empty. */
-bool sorted_rows_next_run(struct sorted_rows *rows, struct error *error);
+[[nodiscard]] bool sorted_rows_next_run(struct sorted_rows *rows, struct error *error);
 /* Appends a row to the current run. `key` has the form "WAREHOUSE/SKU" (stock_keys.h). */
-bool sorted_rows_append(struct sorted_rows *rows, const char *key, const struct stock_row *row,
-                        struct error *error);
+[[nodiscard]] bool sorted_rows_append(struct sorted_rows *rows, const char *key,
+                                      const struct stock_row *row, struct error *error);
 
 /* Called during the merge if two runs have a row for the same SKU and warehouse. `first` is from
  * the earlier run and is kept. `duplicate` is dropped. */
 typedef void (*duplicate_handler)(void *user, const char *sku, struct stock_row *first,
                                   const struct stock_row *duplicate);
-bool sorted_rows_merge(struct sorted_rows *rows, duplicate_handler handle_duplicate, void *user,
-                       struct error *error);
+[[nodiscard]] bool sorted_rows_merge(struct sorted_rows *rows, duplicate_handler handle_duplicate,
+                                     void *user, struct error *error);
 
 /* The remaining functions read the merged rows. Pointers stay valid until sorted_rows_close. */
 size_t sorted_rows_count(const struct sorted_rows *rows);

@@ -118,7 +118,7 @@ void stock_list_free(struct stock_list *list);
 void stock_list_sort(struct stock_list *list);
 /* Moves the in-memory rows to disk, as a new sorted run in `spilled`. If `spilled` is still NULL
  * after a failure, the list is unchanged. */
-bool stock_list_spill(struct stock_list *list, struct error *error);
+[[nodiscard]] bool stock_list_spill(struct stock_list *list, struct error *error);
 
 /* Fills in the quantity and the lots of `request`, which is the SetStock request for `row`. The
  * lots are stored in the buffer `named`, which must outlive the request. */

@@ -25,6 +25,7 @@ struct gs1_code {
 };
 
 /* `year` is the current year, which determines the century of the dates. */
-bool gs1_parse(const char *text, int year, struct gs1_code *code, struct error *error);
+[[nodiscard]] bool gs1_parse(const char *text, int year, struct gs1_code *code,
+                             struct error *error);
 
 #endif

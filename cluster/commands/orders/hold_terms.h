@@ -21,11 +21,13 @@ struct terms_columns {
 
 /* Reads the terms from an order's first row, and skips the limits that have ended by `now_ms`. The
  * caller frees *terms, even after a failure. */
-bool hold_terms_read(struct hold_terms **terms, const struct table_file *file,
-                     struct terms_columns columns, int64_t now_ms, struct error *error);
+[[nodiscard]] bool hold_terms_read(struct hold_terms **terms, const struct table_file *file,
+                                   struct terms_columns columns, int64_t now_ms,
+                                   struct error *error);
 /* Checks that a further row of the order has the same terms. */
-bool hold_terms_check_row(const struct hold_terms *terms, const struct table_file *file,
-                          struct terms_columns columns, struct error *error);
+[[nodiscard]] bool hold_terms_check_row(const struct hold_terms *terms,
+                                        const struct table_file *file, struct terms_columns columns,
+                                        struct error *error);
 void hold_terms_free(struct hold_terms *terms);
 
 /* Sets the request's channel and limits, which then point into `terms`. */

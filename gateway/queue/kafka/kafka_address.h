@@ -11,14 +11,15 @@
 
 /* Returns false if the URL is invalid. The caller must free the address with broker_address_free in
  * either case. */
-bool kafka_address_parse(struct broker_address *address, const char *url, struct error *error);
+[[nodiscard]] bool kafka_address_parse(struct broker_address *address, const char *url,
+                                       struct error *error);
 
 /* Returns a configuration for rd_kafka_new, which takes ownership of it. Returns NULL if a property
  * or a file is invalid. */
 rd_kafka_conf_t *kafka_conf(const struct broker_address *address, struct error *error);
 
 /* Sets a property. Returns false if the property is unknown or the value is invalid. */
-bool kafka_conf_set(rd_kafka_conf_t *conf, const char *name, const char *value,
-                    struct error *error);
+[[nodiscard]] bool kafka_conf_set(rd_kafka_conf_t *conf, const char *name, const char *value,
+                                  struct error *error);
 
 #endif

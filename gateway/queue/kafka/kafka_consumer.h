@@ -13,11 +13,12 @@ void kafka_on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
  * event topics. Returns false in two cases:
  * - The denied topic is the first in kafka->topics, which is named after the consumer group.
  * - None of the shop's topics remains readable. */
-bool kafka_record_topic_denial(struct kafka *kafka, const char *topic, struct error *error);
+[[nodiscard]] bool kafka_record_topic_denial(struct kafka *kafka, const char *topic,
+                                             struct error *error);
 
 /* These implement struct broker_protocol. */
 enum broker_outcome kafka_receive(struct broker *broker, int timeout_ms,
                                   struct broker_message **out, struct error *error);
-bool kafka_acknowledge(struct broker *broker, uint64_t number, struct error *error);
+[[nodiscard]] bool kafka_acknowledge(struct broker *broker, uint64_t number, struct error *error);
 
 #endif

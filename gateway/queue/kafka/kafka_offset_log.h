@@ -12,7 +12,7 @@
 
 /* Logs the first entry, so that an exact one from an earlier run is no longer the last. Call it
  * before subscribing. Without this call, the other functions do nothing. */
-bool kafka_offset_log_begin(struct kafka *kafka, struct error *error);
+[[nodiscard]] bool kafka_offset_log_begin(struct kafka *kafka, struct error *error);
 /* Adds the partitions that were created since. */
 void kafka_offset_log_add(struct kafka *kafka, const rd_kafka_topic_partition_list_t *partitions);
 /* Logs the offsets once a minute. */

@@ -19,10 +19,11 @@
 void kafka_on_delivery_report(rd_kafka_t *handle, const rd_kafka_message_t *message, void *opaque);
 
 /* These implement struct broker_protocol. */
-bool kafka_publish(struct broker *broker, const struct broker_outgoing_message *outgoing,
-                   struct error *error);
-bool kafka_dead_letter(struct broker *broker, const struct broker_message *message,
-                       const char *queue, const char *why, struct error *error);
+[[nodiscard]] bool kafka_publish(struct broker *broker,
+                                 const struct broker_outgoing_message *outgoing,
+                                 struct error *error);
+[[nodiscard]] bool kafka_dead_letter(struct broker *broker, const struct broker_message *message,
+                                     const char *queue, const char *why, struct error *error);
 enum broker_outcome kafka_confirm(struct broker *broker, int timeout_ms, struct error *error);
 
 #endif

@@ -18,8 +18,8 @@ void kafka_stream_name(struct buffer *name, const char *exchange, const char *st
 bool kafka_queue_is_topic(const struct broker_topology *topology);
 
 /* Creates those of the gateway's own topics that are missing. */
-bool kafka_topics_create(rd_kafka_t *handle, const struct broker_topology *topology,
-                         struct error *error);
+[[nodiscard]] bool kafka_topics_create(rd_kafka_t *handle, const struct broker_topology *topology,
+                                       struct error *error);
 
 /* Returns the topics that the consumer group subscribes to. The first is the group's own topic,
  * which has the same name as the `queue` of `topology`. */
@@ -31,11 +31,11 @@ kafka_list_partitions(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_
                       struct error *error);
 
 /* Sets *is_denied if the user may not describe the topic, whether or not the topic exists. */
-bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
-                           struct error *error);
+[[nodiscard]] bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
+                                         struct error *error);
 /* Sets *was_written if the topic has ever contained a message. */
-bool kafka_topic_was_written(rd_kafka_t *handle, const char *topic, bool *was_written,
-                             struct error *error);
+[[nodiscard]] bool kafka_topic_was_written(rd_kafka_t *handle, const char *topic, bool *was_written,
+                                           struct error *error);
 
 /* Commits the offsets, and waits at most BROKER_TIMEOUT_MS for the response. */
 rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
@@ -45,7 +45,7 @@ rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
  * shop's old orders are not executed again. Topics that appear later are read from their beginning.
  * Fails if the group has lost its offsets, until an operator has set those of the shop's topics.
  * If kafka_queue_is_topic is true, also sets *is_empty to whether the queue's topic is empty. */
-bool kafka_group_init(rd_kafka_t *consumer, const struct broker_topology *topology, bool *is_empty,
-                      struct error *error);
+[[nodiscard]] bool kafka_group_init(rd_kafka_t *consumer, const struct broker_topology *topology,
+                                    bool *is_empty, struct error *error);
 
 #endif

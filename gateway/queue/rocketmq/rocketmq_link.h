@@ -67,8 +67,9 @@ const char *rocketmq_link_server(const struct rocketmq_link *link);
 
 /* Sends a request. Takes ownership of `fields`, a JSON object with string values. Sets *number to
  * the request number, which identifies the response. */
-bool rocketmq_link_send(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
-                        struct bytes body, int32_t *number, struct error *error);
+[[nodiscard]] bool rocketmq_link_send(struct rocketmq_link *link, enum rocketmq_code code,
+                                      json_t *fields, struct bytes body, int32_t *number,
+                                      struct error *error);
 /* Receives the next frame. The caller frees it with rocketmq_frame_free. */
 enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeout_ms,
                                           struct rocketmq_frame *frame, struct error *error);
@@ -78,8 +79,9 @@ enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeou
  *
  * The response code ROCKETMQ_DONE is always accepted. `expected` is one more code to accept:
  * pass 0 for none, or ROCKETMQ_ANY_RESPONSE to accept every code. Any other code is an error. */
-bool rocketmq_link_call(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
-                        struct bytes body, enum rocketmq_response_code expected,
-                        struct rocketmq_frame *response, struct error *error);
+[[nodiscard]] bool rocketmq_link_call(struct rocketmq_link *link, enum rocketmq_code code,
+                                      json_t *fields, struct bytes body,
+                                      enum rocketmq_response_code expected,
+                                      struct rocketmq_frame *response, struct error *error);
 
 #endif

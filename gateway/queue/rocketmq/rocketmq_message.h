@@ -17,8 +17,8 @@ struct rocketmq_stored {
 
 /* Decodes the next message in *rest, and advances *rest past it. Returns false if the message is
  * malformed. */
-bool rocketmq_message_decode(struct bytes *rest, struct rocketmq_stored *stored,
-                             struct error *error);
+[[nodiscard]] bool rocketmq_message_decode(struct bytes *rest, struct rocketmq_stored *stored,
+                                           struct error *error);
 
 /* Returns the value of a property, or empty bytes if there is no such property. */
 struct bytes rocketmq_property(struct bytes properties, const char *name);

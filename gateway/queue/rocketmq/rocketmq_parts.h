@@ -126,79 +126,87 @@ void rocketmq_add_group(struct rocketmq *mq, const struct broker_topology *topol
 /* Fetches one of a queue's offsets. `code` selects the first offset (ROCKETMQ_GET_BEGIN), the
  * end offset (ROCKETMQ_GET_END) or the committed offset (ROCKETMQ_GET_OFFSET). Sets *offset to
  * -1 if there is no such offset. */
-bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server,
-                           size_t topic, int queue, int64_t *offset, struct error *error);
-bool rocketmq_set_offset(struct rocketmq *mq, const struct source *source, int64_t offset,
-                         struct error *error);
+[[nodiscard]] bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code,
+                                         size_t server, size_t topic, int queue, int64_t *offset,
+                                         struct error *error);
+[[nodiscard]] bool rocketmq_set_offset(struct rocketmq *mq, const struct source *source,
+                                       int64_t offset, struct error *error);
 /* Counts the messages ever written to one of the gateway's topics, on the brokers that are
  * running. */
-bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count,
-                             struct error *error);
+[[nodiscard]] bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count,
+                                           struct error *error);
 /* Sets *has_published if the changes topic has ever contained a message. */
-bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct error *error);
+[[nodiscard]] bool rocketmq_has_published(struct rocketmq *mq, bool *has_published,
+                                          struct error *error);
 /* Connects to the route's brokers, and adds the topic's queues. */
-bool rocketmq_apply_route(struct rocketmq *mq, size_t topic, const struct rocketmq_route *route,
-                          bool is_published_to, struct error *error);
+[[nodiscard]] bool rocketmq_apply_route(struct rocketmq *mq, size_t topic,
+                                        const struct rocketmq_route *route, bool is_published_to,
+                                        struct error *error);
 /* Refreshes the route of a consumed topic, and adds any new queues to `sources`. */
-bool rocketmq_refresh_route(struct rocketmq *mq, size_t index, struct error *error);
+[[nodiscard]] bool rocketmq_refresh_route(struct rocketmq *mq, size_t index, struct error *error);
 /* Does that for all consumed topics. */
-bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error);
+[[nodiscard]] bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error);
 
 /* ---- rocketmq_start.c: the first start. Both functions fail if a broker is missing ---- */
 
 /* Looks up the queues of one of the gateway's own topics, and creates the topic if it is missing.
  * Call this once per topic, before publishing to it. */
-bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *error);
+[[nodiscard]] bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *error);
 /* Initializes a consumer group that has no marker at the current end of its topics, because the
  * shop has already processed the older events. */
-bool rocketmq_init_group(struct rocketmq *mq, bool has_marker, struct error *error);
+[[nodiscard]] bool rocketmq_init_group(struct rocketmq *mq, bool has_marker, struct error *error);
 /* Writes the marker to every queue of the group's topic that the connection knows. */
-bool rocketmq_publish_marker(struct rocketmq *mq, struct error *error);
+[[nodiscard]] bool rocketmq_publish_marker(struct rocketmq *mq, struct error *error);
 
 /* ---- rocketmq_markers.c ---- */
 
 /* Writes the marker of an initialized group to the running brokers that lack it. Fails only if the
  * name server does. */
-bool rocketmq_mark_brokers(struct rocketmq *mq, struct error *error);
+[[nodiscard]] bool rocketmq_mark_brokers(struct rocketmq *mq, struct error *error);
 
 /* ---- rocketmq_group.c: consuming ---- */
 
 void rocketmq_free_message(struct broker_message *message);
 /* Handles the response to a pull request for this source. */
-bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
-                                   const struct rocketmq_frame *frame, struct error *error);
+[[nodiscard]] bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
+                                                 const struct rocketmq_frame *frame,
+                                                 struct error *error);
 /* Sends the group heartbeat to every broker, and waits for the responses. */
-bool rocketmq_send_heartbeats(struct rocketmq *mq, struct error *error);
+[[nodiscard]] bool rocketmq_send_heartbeats(struct rocketmq *mq, struct error *error);
 /* Sends the group heartbeat if it is due. Unlike rocketmq_send_heartbeats, this does not wait for
  * the responses. */
-bool rocketmq_stay_in_group(struct rocketmq *mq, struct error *error);
+[[nodiscard]] bool rocketmq_stay_in_group(struct rocketmq *mq, struct error *error);
 enum broker_outcome rocketmq_receive(struct broker *broker, int timeout_ms,
                                      struct broker_message **out, struct error *error);
-bool rocketmq_acknowledge(struct broker *broker, uint64_t number, struct error *error);
+[[nodiscard]] bool rocketmq_acknowledge(struct broker *broker, uint64_t number,
+                                        struct error *error);
 
 /* ---- rocketmq_publish.c: publishing ---- */
 
 /* Handles the response to a published batch. */
-bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
-                                   const struct rocketmq_frame *frame, struct error *error);
+[[nodiscard]] bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
+                                                 const struct rocketmq_frame *frame,
+                                                 struct error *error);
 enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, struct error *error);
 /* Sends all batches and waits for their confirmation. Fails after BROKER_TIMEOUT_MS. */
-bool rocketmq_confirm_all(struct broker *broker, struct error *error);
+[[nodiscard]] bool rocketmq_confirm_all(struct broker *broker, struct error *error);
 /* Adds a message to the queue's batch. If the batch is full, first calls rocketmq_confirm_all. */
-bool rocketmq_add_to_batch(struct rocketmq *mq, struct send_queue *send_queue, struct bytes body,
-                           struct bytes properties, struct error *error);
+[[nodiscard]] bool rocketmq_add_to_batch(struct rocketmq *mq, struct send_queue *send_queue,
+                                         struct bytes body, struct bytes properties,
+                                         struct error *error);
 /* Returns "<exchange>.<stream>", the key of the stream's topic. The caller frees it. */
 char *rocketmq_stream_key(const char *exchange, const char *stream);
-bool rocketmq_publish(struct broker *broker, const struct broker_outgoing_message *post,
-                      struct error *error);
-bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *message,
-                          const char *queue, const char *why, struct error *error);
+[[nodiscard]] bool rocketmq_publish(struct broker *broker,
+                                    const struct broker_outgoing_message *post,
+                                    struct error *error);
+[[nodiscard]] bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *message,
+                                        const char *queue, const char *why, struct error *error);
 
 /* ---- rocketmq.c ---- */
 
 /* Waits up to timeout_ms for frames on each server's data_link, and passes all responses that have
  * arrived to rocketmq_handle_pull_response or rocketmq_handle_send_response. Also sends any pings
  * that are due. */
-bool rocketmq_poll(struct rocketmq *mq, int timeout_ms, struct error *error);
+[[nodiscard]] bool rocketmq_poll(struct rocketmq *mq, int timeout_ms, struct error *error);
 
 #endif

@@ -31,19 +31,20 @@ char *rocketmq_name(const char *name);
 /* Parses a name server's response. Returns false if it is not a valid route. */
 bool rocketmq_route_read(struct bytes response, struct rocketmq_route *route);
 /* Fetches a topic's route. If the topic does not exist, succeeds with an empty route. */
-bool rocketmq_route_find(struct rocketmq_link *name_server, const char *topic,
-                         struct rocketmq_route *route, struct error *error);
+[[nodiscard]] bool rocketmq_route_find(struct rocketmq_link *name_server, const char *topic,
+                                       struct rocketmq_route *route, struct error *error);
 
 /* Lists the running brokers, each with no queues. */
-bool rocketmq_brokers_find(struct rocketmq_link *name_server, struct rocketmq_route *brokers,
-                           struct error *error);
+[[nodiscard]] bool rocketmq_brokers_find(struct rocketmq_link *name_server,
+                                         struct rocketmq_route *brokers, struct error *error);
 /* Creates a topic with several queues on one more broker, and sets their number in `broker`. */
-bool rocketmq_topic_add(const struct broker_address *address, const char *topic,
-                        struct rocketmq_route_entry *broker, struct error *error);
+[[nodiscard]] bool rocketmq_topic_add(const struct broker_address *address, const char *topic,
+                                      struct rocketmq_route_entry *broker, struct error *error);
 /* Creates a topic and fills in its route. With `has_one_queue`, the topic gets a single queue on
  * one broker. Otherwise it gets several queues on every broker. */
-bool rocketmq_topic_create(struct rocketmq_link *name_server, const struct broker_address *address,
-                           const char *topic, bool has_one_queue, struct rocketmq_route *route,
-                           struct error *error);
+[[nodiscard]] bool rocketmq_topic_create(struct rocketmq_link *name_server,
+                                         const struct broker_address *address, const char *topic,
+                                         bool has_one_queue, struct rocketmq_route *route,
+                                         struct error *error);
 
 #endif

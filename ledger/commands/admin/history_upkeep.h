@@ -16,11 +16,11 @@ void ledger_start_backfill(struct ledger *ledger);
 void ledger_continue_backfill(struct ledger *ledger);
 
 void history_progress_encode(struct buffer *out, const struct history_progress *progress);
-bool history_progress_decode(struct bytes value, struct history_progress *progress,
-                             struct error *error);
+[[nodiscard]] bool history_progress_decode(struct bytes value, struct history_progress *progress,
+                                           struct error *error);
 /* Loads ledger->history_progress, which records how far both tasks have advanced. The settings must
  * already be loaded. */
-bool ledger_load_trimmed(struct ledger *ledger, struct error *error);
+[[nodiscard]] bool ledger_load_trimmed(struct ledger *ledger, struct error *error);
 /* Stores ledger->history_progress. */
 void ledger_save_trimmed(struct ledger *ledger);
 /* Purges up to max_rows expired history rows. Each change-feed record lists several rows, which

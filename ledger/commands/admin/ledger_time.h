@@ -30,7 +30,7 @@
 #include "state.h"
 
 /* Loads ledger->times. */
-bool ledger_load_times(struct ledger *ledger, struct error *error);
+[[nodiscard]] bool ledger_load_times(struct ledger *ledger, struct error *error);
 /* Initializes ledger->times when the ledger is raised to version 5 or later. */
 void ledger_begin_times(struct ledger *ledger);
 /* Advances ledger time to the entry's timestamp. This is the first step in applying an entry. */

@@ -7,7 +7,7 @@
 #include "state.h"
 
 /* Reads ledger->state.settings from the store. */
-bool ledger_load_settings(struct ledger *ledger, struct error *error);
+[[nodiscard]] bool ledger_load_settings(struct ledger *ledger, struct error *error);
 /* Returns how long the record of a request made at requested_at_ms is kept. */
 int64_t ledger_request_life_ms(const struct ledger *ledger, int64_t requested_at_ms);
 /* Returns the request floor to store if the setting request_retention changes now. A request floor

@@ -32,7 +32,7 @@ bool ledger_load_users(struct ledger *ledger, struct error *error)
     struct ledger_key key;
     struct bytes value;
     if (ledger_get(ledger, ledger_key_meta(&key, LEDGER_META_USERS), &value)) {
-        users_record_decode(value, &ledger->state.users, &ledger->error);
+        (void)users_record_decode(value, &ledger->state.users, &ledger->error);
     }
     return ledger_take_error(ledger, error);
 }

@@ -8,7 +8,7 @@
 #include "state.h"
 
 /* Reads ledger->state.users from the store. */
-bool ledger_load_users(struct ledger *ledger, struct error *error);
+[[nodiscard]] bool ledger_load_users(struct ledger *ledger, struct error *error);
 /* Makes nodes refresh their cached token expiry times, after ledger time was set back. */
 void ledger_invalidate_token_times(struct ledger *ledger);
 /* Called after ledger time has jumped forward by jump_ms. Adds jump_ms to the expiry time of each

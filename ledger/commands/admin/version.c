@@ -73,8 +73,8 @@ void ledger_execute_raise_version(struct ledger *ledger, const struct ledger_com
                                   struct ledger_result *result)
 {
     /* An unsupported version sets ledger->error, which makes ledger_should_apply return false. */
-    ledger_version_is_known(ledger, "the entry raises the ledger to", command->version,
-                            &ledger->error);
+    (void)ledger_version_is_known(ledger, "the entry raises the ledger to", command->version,
+                                  &ledger->error);
     result->verdict = check(ledger, command->version, result);
     if (ledger_should_apply(ledger, result)) {
         apply(ledger, command->version);

@@ -45,7 +45,7 @@ uint64_t legacy_count_later_index(struct ledger *ledger, const struct count_reco
         uint64_t middle = from + (to - from) / 2;
         struct ledger_position at = {middle, 0};
         struct first_change first = {.time_ms = INT64_MAX};
-        ledger_list_changes(ledger, &at, read_first_change, &first, &ledger->error);
+        (void)ledger_list_changes(ledger, &at, read_first_change, &first, &ledger->error);
         if (first.time_ms > counted_ms) {
             to = middle;
         } else {
@@ -64,7 +64,7 @@ static bool read_first_row(void *context, struct bytes, struct bytes value)
 {
     struct first_row *first = context;
     struct history_record row;
-    history_record_decode(value, &row, first->error);
+    (void)history_record_decode(value, &row, first->error);
     first->on_hand = row.on_hand_before;
     return false;
 }

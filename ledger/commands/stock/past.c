@@ -170,7 +170,7 @@ static const char *find_first_after(struct ledger *ledger, const struct stock_sl
     /* If all RECENT_ROWS rows are later than time_ms, find the first later row by binary search. */
     if (search->rows_left == 0 && !ledger_failed(ledger)) {
         struct time_bounds place = ledger_time_bounds(ledger, time_ms + 1);
-        ledger_narrow_by_stock(ledger, level->key, &place, &ledger->error);
+        (void)ledger_narrow_by_stock(ledger, level->key, &place, &ledger->error);
         search->rows_left = 1;
         scan_rows(ledger, level, (struct row_link){(int64_t)place.before + 1, 0}, false,
                   visit_later_row, search);

@@ -77,14 +77,15 @@ struct quota_shares quota_table_divide(const struct quota_table *table, int64_t 
                                        int64_t time_ms);
 
 void quota_table_encode(struct buffer *out, const struct quota_table *table);
-bool quota_table_decode(struct bytes value, struct quota_table *table, struct error *error);
+[[nodiscard]] bool quota_table_decode(struct bytes value, struct quota_table *table,
+                                      struct error *error);
 
 /* Lists the stock levels that have quotas, like ledger_list_stock. `sku` is empty for all SKUs. */
 typedef bool (*ledger_quota_visit)(void *context, struct stock_key level,
                                    const struct stock_record *stock,
                                    const struct quota_table *table, struct bytes cursor);
-bool ledger_list_quotas(struct ledger *ledger, struct bytes sku, struct bytes cursor,
-                        ledger_quota_visit visit, void *context, struct error *error);
+[[nodiscard]] bool ledger_list_quotas(struct ledger *ledger, struct bytes sku, struct bytes cursor,
+                                      ledger_quota_visit visit, void *context, struct error *error);
 
 /* ---- purchase limits ---- */
 
@@ -105,8 +106,8 @@ void purchase_limit_write(struct buffer *out, const struct purchase_limit *limit
 /* Reads the next limit of a list. Returns false at its end, or if the list is damaged. */
 bool purchase_limit_next(struct reader *list, struct purchase_limit *limit);
 /* These two functions set an error that names the invalid field. */
-bool purchase_limit_check(const struct purchase_limit *limit, struct error *error);
-bool purchase_limits_check(struct bytes list, struct error *error);
+[[nodiscard]] bool purchase_limit_check(const struct purchase_limit *limit, struct error *error);
+[[nodiscard]] bool purchase_limits_check(struct bytes list, struct error *error);
 
 /* The units that count against all purchase limits with one key and end time. */
 struct purchase_counter {
@@ -117,8 +118,8 @@ struct purchase_counter {
 };
 
 void purchase_counter_encode(struct buffer *out, const struct purchase_counter *counter);
-bool purchase_counter_decode(struct bytes value, struct purchase_counter *counter,
-                             struct error *error);
+[[nodiscard]] bool purchase_counter_decode(struct bytes value, struct purchase_counter *counter,
+                                           struct error *error);
 
 /* ---- pools ---- */
 
@@ -130,21 +131,24 @@ struct pool_record {
 
 /* Reads and validates a list of warehouses in the format of PutPool, which is one u32 for each
  * warehouse. */
-bool pool_from_list(struct bytes list, struct pool_record *pool, struct error *error);
-bool pool_record_decode(struct bytes value, struct pool_record *pool, struct error *error);
+[[nodiscard]] bool pool_from_list(struct bytes list, struct pool_record *pool, struct error *error);
+[[nodiscard]] bool pool_record_decode(struct bytes value, struct pool_record *pool,
+                                      struct error *error);
 
-bool ledger_get_pool(struct ledger *ledger, struct bytes name, struct pool_record *pool,
-                     bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_pool(struct ledger *ledger, struct bytes name,
+                                   struct pool_record *pool, bool *found, struct error *error);
 /* Pools are listed by name. */
 typedef bool (*ledger_pool_visit)(void *context, struct bytes name, const struct pool_record *pool,
                                   struct bytes cursor);
-bool ledger_list_pools(struct ledger *ledger, struct bytes cursor, ledger_pool_visit visit,
-                       void *context, struct error *error);
+[[nodiscard]] bool ledger_list_pools(struct ledger *ledger, struct bytes cursor,
+                                     ledger_pool_visit visit, void *context, struct error *error);
 
 /* Like ledger_sum_stock, but only for the warehouses of `pool`, or for all if that is NULL. */
-bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct pool_record *pool,
-                           const struct ledger_promise_time *by, uint32_t *records_left,
-                           struct ledger_stock_sum *sum, struct error *error);
+[[nodiscard]] bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku,
+                                         const struct pool_record *pool,
+                                         const struct ledger_promise_time *by,
+                                         uint32_t *records_left, struct ledger_stock_sum *sum,
+                                         struct error *error);
 
 /* ---- availability ---- */
 
@@ -161,13 +165,15 @@ struct availability_query {
 /* Sets *units to what a new order with FILL_UNITS would get of a valid SKU, without purchase
  * limits. *is_known is false if the SKU is missing or retired in all of the warehouses. Fails with
  * ERROR_ARGUMENT if the query exceeds LIMIT_AVAILABILITY_LOTS. */
-bool ledger_get_availability(struct ledger *ledger, struct availability_query *query,
-                             struct bytes sku, int64_t *units, bool *is_known, struct error *error);
+[[nodiscard]] bool ledger_get_availability(struct ledger *ledger, struct availability_query *query,
+                                           struct bytes sku, int64_t *units, bool *is_known,
+                                           struct error *error);
 
 /* ---- validation ---- */
 
 /* Validates the allocation fields of a command. A CheckStock request is passed in as the equivalent
  * Reserve. The error names the invalid field. */
-bool ledger_allocation_check(const struct ledger_command *command, struct error *error);
+[[nodiscard]] bool ledger_allocation_check(const struct ledger_command *command,
+                                           struct error *error);
 
 #endif

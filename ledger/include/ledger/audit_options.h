@@ -19,7 +19,8 @@ struct ledger_audit_options {
     void *context;
 };
 
-bool ledger_audit_run_with(struct ledger_store store, const struct ledger_audit_options *options,
-                           struct ledger_audit *audit, struct error *error);
+[[nodiscard]] bool ledger_audit_run_with(struct ledger_store store,
+                                         const struct ledger_audit_options *options,
+                                         struct ledger_audit *audit, struct error *error);
 
 #endif

@@ -249,16 +249,18 @@ struct ledger_command_form {
     enum ledger_verdict verdict; /* OK, OVERFLOW or MALFORMED_COMMAND */
     unsigned since;              /* see ledger_command_since; meaningless for a malformed command */
 };
-bool ledger_command_check(const struct ledger_command *command, struct ledger_command_form *form,
-                          struct error *error);
+[[nodiscard]] bool ledger_command_check(const struct ledger_command *command,
+                                        struct ledger_command_form *form, struct error *error);
 /* Validates a command in a batch, which must not have its own request id. A command whose line
  * quantities overflow when summed passes this check, and is refused when the command is
  * executed. */
-bool ledger_batch_member_check(const struct ledger_command *command, struct error *error);
+[[nodiscard]] bool ledger_batch_member_check(const struct ledger_command *command,
+                                             struct error *error);
 /* These functions apply the same validation to the ids, texts and lines of read requests. */
-bool ledger_id_check(const char *field, struct bytes id, struct error *error);
-bool ledger_text_check(const char *field, struct bytes text, struct error *error);
-bool ledger_lines_check(const struct ledger_line *lines, uint32_t count, struct error *error);
+[[nodiscard]] bool ledger_id_check(const char *field, struct bytes id, struct error *error);
+[[nodiscard]] bool ledger_text_check(const char *field, struct bytes text, struct error *error);
+[[nodiscard]] bool ledger_lines_check(const struct ledger_line *lines, uint32_t count,
+                                      struct error *error);
 /* Returns true if only a request id can distinguish the command from its retry. Retries of other
  * commands are recognized from the order's state. */
 bool ledger_command_needs_request_id(const struct ledger_command *command);
@@ -331,18 +333,20 @@ struct ledger_entry_reader {
     struct bytes rest;
     uint32_t read; /* the number of commands read so far */
 };
-bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, struct error *error);
+[[nodiscard]] bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry,
+                                     struct error *error);
 /* Returns false if the entry certainly has no RegisterNode. This is much faster than decoding the
  * commands. */
 bool ledger_entry_may_register(const struct ledger_entry_reader *reader);
 /* Returns a reader for the commands of a batch. */
 struct ledger_entry_reader ledger_batch_open(const struct ledger_commands *commands);
 /* Decodes one command that ledger_command_encode wrote. Returns false if it is damaged. */
-bool ledger_command_decode(struct bytes encoded, struct ledger_command *command,
-                           struct ledger_command_lines *lines, struct error *error);
+[[nodiscard]] bool ledger_command_decode(struct bytes encoded, struct ledger_command *command,
+                                         struct ledger_command_lines *lines, struct error *error);
 /* Decodes the next command. Returns false with an empty error text at the end, or with a message if
  * the entry is damaged. */
-bool ledger_entry_next(struct ledger_entry_reader *reader, struct ledger_command *command,
-                       struct ledger_command_lines *lines, struct error *error);
+[[nodiscard]] bool ledger_entry_next(struct ledger_entry_reader *reader,
+                                     struct ledger_command *command,
+                                     struct ledger_command_lines *lines, struct error *error);
 
 #endif

@@ -12,7 +12,8 @@
 typedef bool (*ledger_count_line_visit)(void *context, struct bytes sku,
                                         const struct count_line *line);
 /* Visits the lines by SKU. The visitor must limit the work. */
-bool ledger_scan_count_lines(struct ledger *ledger, const struct count_record *count,
-                             ledger_count_line_visit visit, void *context, struct error *error);
+[[nodiscard]] bool ledger_scan_count_lines(struct ledger *ledger, const struct count_record *count,
+                                           ledger_count_line_visit visit, void *context,
+                                           struct error *error);
 
 #endif

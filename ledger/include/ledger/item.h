@@ -19,7 +19,8 @@ struct item_record {
     int64_t updated_ms;
 };
 
-bool item_record_decode(struct bytes value, struct item_record *item, struct error *error);
+[[nodiscard]] bool item_record_decode(struct bytes value, struct item_record *item,
+                                      struct error *error);
 
 /* ---- words and terms ---- */
 
@@ -60,8 +61,8 @@ bool item_index_key_read(struct bytes key, struct item_term *term, struct bytes 
 /* ---- reads ---- */
 
 /* The item's texts are valid until the next call on the ledger. */
-bool ledger_get_item(struct ledger *ledger, struct bytes sku, struct item_record *item, bool *found,
-                     struct error *error);
+[[nodiscard]] bool ledger_get_item(struct ledger *ledger, struct bytes sku,
+                                   struct item_record *item, bool *found, struct error *error);
 
 /* An item must match every member that is not empty. */
 struct item_filter {
@@ -81,8 +82,8 @@ typedef bool (*ledger_item_visit)(void *context, struct bytes sku, const struct 
 /* Visits the matching items after `cursor`, each once. If the search reaches its work limit,
  * `next_cursor` receives the cursor to continue from. Fails with ERROR_ARGUMENT if the query or
  * cursor is invalid. */
-bool ledger_search_items(struct ledger *ledger, const struct item_filter *filter,
-                         struct bytes cursor, ledger_item_visit visit, void *context,
-                         struct buffer *next_cursor, struct error *error);
+[[nodiscard]] bool ledger_search_items(struct ledger *ledger, const struct item_filter *filter,
+                                       struct bytes cursor, ledger_item_visit visit, void *context,
+                                       struct buffer *next_cursor, struct error *error);
 
 #endif

@@ -113,8 +113,8 @@ void ledger_visit_named_stock(struct ledger *ledger, struct bytes entry,
  * LIMIT_ENTRY_LINES lines. The remaining commands are neither executed nor visited, and may be
  * proposed again in another entry. The first command always runs.
  */
-bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
-                  ledger_result_visit visit, void *context, struct error *error);
+[[nodiscard]] bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
+                                ledger_result_visit visit, void *context, struct error *error);
 
 /*
  * Like ledger_apply, but for a thread that must not block for long. Gives up as soon as the entry
@@ -124,8 +124,9 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
  * On giving up, the function sets *gave_up and returns false. The store's owner must then drop the
  * changes, and the ledger must be closed.
  */
-bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t max_lines,
-                ledger_result_visit visit, void *context, bool *gave_up, struct error *error);
+[[nodiscard]] bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry,
+                              uint32_t max_lines, ledger_result_visit visit, void *context,
+                              bool *gave_up, struct error *error);
 /* Returns a new ledger in the state that `given_up` had before ledger_try, or NULL on failure. The
  * store must have dropped the changes. Unlike ledger_open, this function does not search the store
  * for the next expiry and purge. That search is slow, because it must skip the database's deletion
@@ -171,60 +172,63 @@ struct hash128 ledger_digest(const struct ledger *ledger);
  * members, in order of node id. The visitor must not call the ledger. ledger_nodes_registered
  * returns the number of registrations since the ledger was opened. */
 typedef void (*ledger_node_visit)(void *context, uint64_t node_id, uint64_t incarnation);
-bool ledger_list_nodes(struct ledger *ledger, ledger_node_visit visit, void *context,
-                       struct error *error);
+[[nodiscard]] bool ledger_list_nodes(struct ledger *ledger, ledger_node_visit visit, void *context,
+                                     struct error *error);
 uint64_t ledger_nodes_registered(const struct ledger *ledger);
 /* Gets the node's registered incarnation. Sets *found to false if there is none. */
-bool ledger_node_incarnation(struct ledger *ledger, uint64_t node_id, uint64_t *incarnation,
-                             bool *found, struct error *error);
+[[nodiscard]] bool ledger_node_incarnation(struct ledger *ledger, uint64_t node_id,
+                                           uint64_t *incarnation, bool *found, struct error *error);
 /* Removes all node registrations, so that a new cluster can start from this state. No log entry
  * does this, so a running replica must not call it. The changes are left uncommitted in the
  * store. */
-bool ledger_remove_node_registrations(struct ledger *ledger, struct error *error);
+[[nodiscard]] bool ledger_remove_node_registrations(struct ledger *ledger, struct error *error);
 
 /* ---- reads ---- */
 
 /* Gets a stock level. Like the other getters, it sets *found and returns false only on a store
  * error. For an invalid id, *found is false. Pointers in a record are valid until the next call. */
-bool ledger_get_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                      struct stock_record *stock, bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                                    struct stock_record *stock, bool *found, struct error *error);
 /* Gets an order as replies show it. `state` summarizes what happened to all of the order's units
  * (order_outcome), and `expires_ms` is when its hold expires or would have expired. */
-bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order_record *order,
-                      bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_order(struct ledger *ledger, struct bytes order_id,
+                                    struct order_record *order, bool *found, struct error *error);
 
 /* Gets a warehouse. Sets *found only if PutWarehouse has created a record for it. */
-bool ledger_get_warehouse(struct ledger *ledger, uint32_t warehouse,
-                          struct warehouse_record *record, bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_warehouse(struct ledger *ledger, uint32_t warehouse,
+                                        struct warehouse_record *record, bool *found,
+                                        struct error *error);
 
 /* Gets the current settings, which are the defaults if they were never changed. */
-bool ledger_get_settings(struct ledger *ledger, struct settings_record *settings,
-                         struct error *error);
+[[nodiscard]] bool ledger_get_settings(struct ledger *ledger, struct settings_record *settings,
+                                       struct error *error);
 
 /* These functions get a user by name and by the hash of a token, respectively. The user is found
  * even if the token has expired. */
-bool ledger_get_user(struct ledger *ledger, struct bytes name, struct user_record *user,
-                     bool *found, struct error *error);
-bool ledger_get_token_user(struct ledger *ledger, struct bytes hash, struct user_record *user,
-                           bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_user(struct ledger *ledger, struct bytes name,
+                                   struct user_record *user, bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_token_user(struct ledger *ledger, struct bytes hash,
+                                         struct user_record *user, bool *found,
+                                         struct error *error);
 /* Returns the log index of the last entry that changed a user or a token, or 0 if none has. Cached
  * users are valid while this value stays the same. */
 uint64_t ledger_users_changed(const struct ledger *ledger);
 
 /* Gets the transfer in transit with this id or, if `closed` is true, the last closed one. */
-bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool closed,
-                         struct transfer_record *transfer, bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool closed,
+                                       struct transfer_record *transfer, bool *found,
+                                       struct error *error);
 
 /* Gets a pending adjustment. If it is not found, *has_ended is true if the adjustment once existed
  * but is no longer pending. Numbers are never reused. */
-bool ledger_get_adjustment(struct ledger *ledger, uint64_t number,
-                           struct adjustment_record *adjustment, bool *found, bool *has_ended,
-                           struct error *error);
+[[nodiscard]] bool ledger_get_adjustment(struct ledger *ledger, uint64_t number,
+                                         struct adjustment_record *adjustment, bool *found,
+                                         bool *has_ended, struct error *error);
 /* Decodes the command of a pending adjustment. The command points into the record's bytes. For an
  * adjustment from before ledger version 5, sets only the command's kind, stock level and import. */
-bool ledger_waiting_command(const struct adjustment_record *adjustment,
-                            struct ledger_command *command, struct ledger_command_lines *lines,
-                            struct error *error);
+[[nodiscard]] bool ledger_waiting_command(const struct adjustment_record *adjustment,
+                                          struct ledger_command *command,
+                                          struct ledger_command_lines *lines, struct error *error);
 
 /* An authorization check for undoing an import. ledger_test_import calls `accept` for everything
  * that the undo would change, and the test passes if all calls return true. */
@@ -239,8 +243,8 @@ struct ledger_import_test {
      * empty import passes if it has already been undone. */
     bool is_accepted;
 };
-bool ledger_test_import(struct ledger *ledger, struct bytes import_id,
-                        struct ledger_import_test *test, struct error *error);
+[[nodiscard]] bool ledger_test_import(struct ledger *ledger, struct bytes import_id,
+                                      struct ledger_import_test *test, struct error *error);
 
 /* The units that are due to arrive at a stock level at expected_ms, summed over all transfers. */
 struct ledger_arrival {
@@ -289,25 +293,28 @@ struct ledger_promise_time {
 /* Sums the stock levels of a SKU. `by` is NULL if the caller needs no promisable quantity.
  * *records_left limits how many records may be read, and is reduced by the number read. Fails with
  * ERROR_ARGUMENT if that limit is too low. */
-bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,
-                      uint32_t *records_left, struct ledger_stock_sum *sum, struct error *error);
+[[nodiscard]] bool ledger_sum_stock(struct ledger *ledger, struct bytes sku,
+                                    const struct ledger_promise_time *by, uint32_t *records_left,
+                                    struct ledger_stock_sum *sum, struct error *error);
 
 /* Evaluates a Reserve for a new order without changing anything. Uses the command's lines,
  * replaces, sources, split, split_lines and allow_backorder. Sets result->failed_lines. If no line
  * failed and the command names candidate warehouses, also sets result->placed_lines. Invalid lines
  * (ledger_lines_check) fail with MALFORMED_COMMAND. If a sum of quantities overflows, the failure
  * is OVERFLOW. */
-bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *reserve,
-                        struct ledger_result *result, struct error *error);
+[[nodiscard]] bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *reserve,
+                                      struct ledger_result *result, struct error *error);
 /* Must not call the ledger. */
 typedef void (*ledger_shortage_visit)(void *user, struct bytes sku, int64_t requested,
                                       int64_t available);
 /* Like ledger_check_stock. If a line failed, also visits each SKU whose lines without a warehouse
  * ask for more than an order for that SKU alone could get, in request order. `visit` may be NULL.
  */
-bool ledger_check_stock_shortages(struct ledger *ledger, const struct ledger_command *reserve,
-                                  struct ledger_result *result, ledger_shortage_visit visit,
-                                  void *user, struct error *error);
+[[nodiscard]] bool ledger_check_stock_shortages(struct ledger *ledger,
+                                                const struct ledger_command *reserve,
+                                                struct ledger_result *result,
+                                                ledger_shortage_visit visit, void *user,
+                                                struct error *error);
 
 /* Each list function starts after a cursor, and visits records until the visitor returns false. The
  * cursor is opaque. Pass an empty one to start at the beginning, or the last one that the visitor
@@ -318,26 +325,30 @@ typedef bool (*ledger_stock_visit)(void *context, struct bytes sku, uint32_t war
 typedef bool (*ledger_warehouse_visit)(void *context, uint32_t number,
                                        const struct warehouse_record *warehouse,
                                        struct bytes cursor);
-bool ledger_list_warehouses(struct ledger *ledger, struct bytes cursor,
-                            ledger_warehouse_visit visit, void *context, struct error *error);
+[[nodiscard]] bool ledger_list_warehouses(struct ledger *ledger, struct bytes cursor,
+                                          ledger_warehouse_visit visit, void *context,
+                                          struct error *error);
 /* Users are listed by name. */
 typedef bool (*ledger_user_visit)(void *context, const struct user_record *user,
                                   struct bytes cursor);
-bool ledger_list_users(struct ledger *ledger, struct bytes cursor, ledger_user_visit visit,
-                       void *context, struct error *error);
+[[nodiscard]] bool ledger_list_users(struct ledger *ledger, struct bytes cursor,
+                                     ledger_user_visit visit, void *context, struct error *error);
 typedef bool (*ledger_transfer_visit)(void *context, struct bytes transfer_id,
                                       const struct transfer_record *transfer, struct bytes cursor);
-bool ledger_list_transfers(struct ledger *ledger, bool closed, struct bytes cursor,
-                           ledger_transfer_visit visit, void *context, struct error *error);
+[[nodiscard]] bool ledger_list_transfers(struct ledger *ledger, bool closed, struct bytes cursor,
+                                         ledger_transfer_visit visit, void *context,
+                                         struct error *error);
 /* Pending adjustments are listed by number. */
 typedef bool (*ledger_adjustment_visit)(void *context, uint64_t number,
                                         const struct adjustment_record *adjustment,
                                         struct bytes cursor);
-bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
-                             ledger_adjustment_visit visit, void *context, struct error *error);
+[[nodiscard]] bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
+                                           ledger_adjustment_visit visit, void *context,
+                                           struct error *error);
 /* Lists the stock levels whose SKU begins with `prefix`, which may be empty. */
-bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
-                       ledger_stock_visit visit, void *context, struct error *error);
+[[nodiscard]] bool ledger_list_stock(struct ledger *ledger, struct bytes prefix,
+                                     struct bytes cursor, ledger_stock_visit visit, void *context,
+                                     struct error *error);
 /* The stock levels that a list covers. A member that is 0 or empty does not restrict them. */
 struct ledger_level_filter {
     struct bytes sku_prefix;
@@ -345,22 +356,24 @@ struct ledger_level_filter {
 };
 /* Like ledger_list_stock, but subtracts its work from *record_budget. If that runs out, it sets
  * `next_cursor` as ledger_list_orders does. */
-bool ledger_find_stock(struct ledger *ledger, struct ledger_level_filter filter,
-                       struct bytes cursor, uint32_t *record_budget, ledger_stock_visit visit,
-                       void *context, struct buffer *next_cursor, struct error *error);
+[[nodiscard]] bool ledger_find_stock(struct ledger *ledger, struct ledger_level_filter filter,
+                                     struct bytes cursor, uint32_t *record_budget,
+                                     ledger_stock_visit visit, void *context,
+                                     struct buffer *next_cursor, struct error *error);
 
 /* Gets a count (a stocktake), whether it is open or closed. */
-bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count_record *count,
-                      bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_count(struct ledger *ledger, struct bytes count_id,
+                                    struct count_record *count, bool *found, struct error *error);
 /* Sets *all to true if the count (stocktake) has 1 to LIMIT_LINES lines and `accept` returns true
  * for the SKU of every line. */
-bool ledger_count_all_skus_match(struct ledger *ledger, const struct count_record *count,
-                                 bool (*accept)(void *context, struct bytes sku), void *context,
-                                 bool *all, struct error *error);
+[[nodiscard]] bool ledger_count_all_skus_match(struct ledger *ledger,
+                                               const struct count_record *count,
+                                               bool (*accept)(void *context, struct bytes sku),
+                                               void *context, bool *all, struct error *error);
 typedef bool (*ledger_count_visit)(void *context, struct bytes count_id,
                                    const struct count_record *count, struct bytes cursor);
-bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count_visit visit,
-                        void *context, struct error *error);
+[[nodiscard]] bool ledger_list_counts(struct ledger *ledger, struct bytes cursor,
+                                      ledger_count_visit visit, void *context, struct error *error);
 
 enum ledger_count_lines { COUNT_LINES_COUNTED, COUNT_LINES_DIFFERENT, COUNT_LINES_TO_COUNT };
 /* A count line with its stock level. */
@@ -375,10 +388,10 @@ struct ledger_counted {
  * bounded number of records, and sets `next_cursor` as ledger_list_orders does. */
 typedef bool (*ledger_counted_visit)(void *context, const struct ledger_counted *line,
                                      struct bytes cursor);
-bool ledger_list_count_lines(struct ledger *ledger, struct bytes count_id,
-                             enum ledger_count_lines which, struct bytes cursor,
-                             ledger_counted_visit visit, void *context, struct buffer *next_cursor,
-                             struct error *error);
+[[nodiscard]] bool ledger_list_count_lines(struct ledger *ledger, struct bytes count_id,
+                                           enum ledger_count_lines which, struct bytes cursor,
+                                           ledger_counted_visit visit, void *context,
+                                           struct buffer *next_cursor, struct error *error);
 
 struct ledger_order_filter {
     enum order_state state;    /* as replies show it; ORDER_STATE_NONE for any */
@@ -394,9 +407,10 @@ struct ledger_order_filter {
  * Otherwise `next_cursor` is empty. */
 typedef bool (*ledger_order_visit)(void *context, struct bytes order_id,
                                    const struct order_record *order, struct bytes cursor);
-bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter *filter,
-                        struct bytes cursor, ledger_order_visit visit, void *context,
-                        struct buffer *next_cursor, struct error *error);
+[[nodiscard]] bool ledger_list_orders(struct ledger *ledger,
+                                      const struct ledger_order_filter *filter, struct bytes cursor,
+                                      ledger_order_visit visit, void *context,
+                                      struct buffer *next_cursor, struct error *error);
 
 /* ---- the change feed ---- */
 
@@ -416,12 +430,13 @@ typedef bool (*ledger_change_visit)(void *context, struct bytes sku, uint32_t wa
 /* Visits up to LIMIT_CHANGES_PER_RECORD changes of all stock levels, starting at *at. Moves *at
  * past the last change visited, if there is one. The visitor returns false to stop, and must not
  * call the ledger. Its arguments are valid until it returns. */
-bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
-                         ledger_change_visit visit, void *context, struct error *error);
+[[nodiscard]] bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
+                                       ledger_change_visit visit, void *context,
+                                       struct error *error);
 /* Gets the position of the oldest change that can be listed. Older changes were purged, or are from
  * ledger version 1 and not yet in the change feed. Purging never empties the feed completely. */
-bool ledger_first_change(struct ledger *ledger, struct ledger_position *first, bool *found,
-                         struct error *error);
+[[nodiscard]] bool ledger_first_change(struct ledger *ledger, struct ledger_position *first,
+                                       bool *found, struct error *error);
 
 /* Gets the position and time of the newest purged change. All older changes are purged too, for
  * every stock level. Returns false if no change was purged. */
@@ -457,9 +472,10 @@ typedef bool (*ledger_found_visit)(void *context, struct bytes sku, uint32_t war
                                    const struct history_record *row, struct bytes cursor);
 /* Visits the matching changes after the cursor, until the visitor returns false. One call examines
  * a bounded number of changes, and sets `next_cursor` as ledger_list_orders does. */
-bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
-                         struct bytes cursor, ledger_found_visit visit, void *context,
-                         struct buffer *next_cursor, struct error *error);
+[[nodiscard]] bool ledger_find_changes(struct ledger *ledger,
+                                       const struct ledger_history_filter *filter,
+                                       struct bytes cursor, ledger_found_visit visit, void *context,
+                                       struct buffer *next_cursor, struct error *error);
 /* Returns the time up to which a search from since_ms may miss changes, or 0 if it misses none.
  * Changes can be missing because they were purged. Also, for a while after an upgrade from ledger
  * version 1, that version's changes can be found only by stock level. Set `by_stock` if the search
@@ -492,10 +508,12 @@ struct ledger_yield_hook {
  * read millions of rows, so do not call it on the thread that applies entries. `yield_hook` may be
  * NULL. After LIMIT_SUMMED_ROWS rows, it finishes the current stock level and sets `next_cursor` as
  * ledger_list_orders does. */
-bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
-                        struct bytes cursor, const struct ledger_yield_hook *yield_hook,
-                        ledger_sums_visit visit, void *context, struct buffer *next_cursor,
-                        struct error *error);
+[[nodiscard]] bool ledger_sum_changes(struct ledger *ledger,
+                                      const struct ledger_history_filter *filter,
+                                      struct bytes cursor,
+                                      const struct ledger_yield_hook *yield_hook,
+                                      ledger_sums_visit visit, void *context,
+                                      struct buffer *next_cursor, struct error *error);
 
 struct ledger_past_stock {
     bool found; /* the stock level existed at that time */
@@ -511,31 +529,34 @@ typedef bool (*ledger_past_visit)(void *context, struct bytes sku, uint32_t ware
  * ledger_get_past_stocks visits one stock level for each element of `keys`, and ignores the keys'
  * quantities. ledger_list_past_stock lists the stock levels that existed then, like
  * ledger_list_stock. */
-bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct ledger_line *keys,
-                            uint32_t count, ledger_past_visit visit, void *context,
-                            struct error *error);
-bool ledger_list_past_stock(struct ledger *ledger, int64_t at_ms, struct ledger_level_filter filter,
-                            struct bytes cursor, ledger_past_visit visit, void *context,
-                            struct buffer *next_cursor, struct error *error);
+[[nodiscard]] bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms,
+                                          const struct ledger_line *keys, uint32_t count,
+                                          ledger_past_visit visit, void *context,
+                                          struct error *error);
+[[nodiscard]] bool ledger_list_past_stock(struct ledger *ledger, int64_t at_ms,
+                                          struct ledger_level_filter filter, struct bytes cursor,
+                                          ledger_past_visit visit, void *context,
+                                          struct buffer *next_cursor, struct error *error);
 
 /* A two-step form of ledger_list_changes, for callers that need few of the rows.
  * ledger_list_change_refs visits the position and stock key of each change. ledger_get_change reads
  * one row, and sets *found to false if the row was purged. */
 typedef bool (*ledger_change_ref_visit)(void *context, struct ledger_position at, struct bytes sku,
                                         uint32_t warehouse);
-bool ledger_list_change_refs(struct ledger *ledger, struct ledger_position *at,
-                             ledger_change_ref_visit visit, void *context, struct error *error);
-bool ledger_get_change(struct ledger *ledger, struct ledger_position at, struct bytes sku,
-                       uint32_t warehouse, struct history_record *row, bool *found,
-                       struct error *error);
+[[nodiscard]] bool ledger_list_change_refs(struct ledger *ledger, struct ledger_position *at,
+                                           ledger_change_ref_visit visit, void *context,
+                                           struct error *error);
+[[nodiscard]] bool ledger_get_change(struct ledger *ledger, struct ledger_position at,
+                                     struct bytes sku, uint32_t warehouse,
+                                     struct history_record *row, bool *found, struct error *error);
 /* Finds the other warehouse of an immediate Transfer, from the position of one of its two history
  * rows. A Transfer writes the rows of its source and then those of its destination, and no row
  * names the other warehouse. If `is_inbound` is true, the given row is the destination's, and
  * *other receives the source. Otherwise *other receives the destination. *other is 0 if the row is
  * not yet in the change feed. */
-bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, struct bytes sku,
-                           uint32_t warehouse, bool is_inbound, uint32_t *other,
-                           struct error *error);
+[[nodiscard]] bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at,
+                                         struct bytes sku, uint32_t warehouse, bool is_inbound,
+                                         uint32_t *other, struct error *error);
 /* Returns the oldest position from which the change feed is complete. */
 struct ledger_position ledger_oldest_change(const struct ledger *ledger);
 /* Returns true if older changes exist that are not yet in the change feed. This is the case for a
@@ -579,9 +600,10 @@ struct ledger_audit {
  * Returns false only if the store cannot be read. Uses less than 64 MiB for any state, and may run
  * on any thread.
  */
-bool ledger_audit_run(struct ledger_store store, struct ledger_audit *audit, struct error *error);
+[[nodiscard]] bool ledger_audit_run(struct ledger_store store, struct ledger_audit *audit,
+                                    struct error *error);
 /* Like ledger_audit_run, but returns false soon after another thread sets *stop. */
-bool ledger_audit_run_until(struct ledger_store store, const atomic_bool *stop,
-                            struct ledger_audit *audit, struct error *error);
+[[nodiscard]] bool ledger_audit_run_until(struct ledger_store store, const atomic_bool *stop,
+                                          struct ledger_audit *audit, struct error *error);
 
 #endif

@@ -18,14 +18,15 @@
 enum { LOT_DATE_MAX = 99981231, LOT_DATE_TEXT_BYTES = sizeof "YYYY-MM-DD" };
 
 /* Parses YYYY-MM-DD. Empty text gives 0. The error names `field`. */
-bool lot_date_parse(const char *field, struct bytes text, int64_t *date, struct error *error);
+[[nodiscard]] bool lot_date_parse(const char *field, struct bytes text, int64_t *date,
+                                  struct error *error);
 /* Writes YYYY-MM-DD, or an empty string for 0. Returns `text`. */
 const char *lot_date_format(int64_t date, char text[LOT_DATE_TEXT_BYTES]);
 /* Returns the instant at which a lot with this date expires: given_ms, or if that is 0, the end of
  * the day in UTC. */
 int64_t lot_expiry_ms(int64_t date, int64_t given_ms);
 /* Checks that the date exists, and that given_ms is 0 or falls on that day in some time zone. */
-bool lot_expiry_check(int64_t date, int64_t given_ms, struct error *error);
+[[nodiscard]] bool lot_expiry_check(int64_t date, int64_t given_ms, struct error *error);
 
 /* ---- a lot, in all warehouses ---- */
 
@@ -90,7 +91,8 @@ static inline enum lot_state lot_state_at(const struct lot_record *lot,
 }
 
 void lot_record_encode(struct buffer *out, const struct lot_record *lot);
-bool lot_record_decode(struct bytes value, struct lot_record *lot, struct error *error);
+[[nodiscard]] bool lot_record_decode(struct bytes value, struct lot_record *lot,
+                                     struct error *error);
 
 /* ---- a lot in one stock level ---- */
 
@@ -127,7 +129,8 @@ struct lot_table {
 /* To encode a table, call lot_table_begin, and then lot_balance_write for each lot. */
 void lot_table_begin(struct buffer *out, int64_t due_ms);
 void lot_balance_write(struct buffer *out, const struct lot_balance *balance);
-bool lot_table_decode(struct bytes value, struct lot_table *table, struct error *error);
+[[nodiscard]] bool lot_table_decode(struct bytes value, struct lot_table *table,
+                                    struct error *error);
 bool lot_balance_next(struct reader *in, struct lot_balance *balance);
 
 /* ---- lists of lots ---- */
@@ -166,9 +169,9 @@ bool lot_list_is_valid(struct bytes list);
 
 /* ---- validation of commands ---- */
 
-bool lot_id_check(struct bytes lot, struct error *error);
-bool named_lot_check(const struct lot_units *named, struct error *error);
+[[nodiscard]] bool lot_id_check(struct bytes lot, struct error *error);
+[[nodiscard]] bool named_lot_check(const struct lot_units *named, struct error *error);
 /* Validates all fields that concern lots. It is a part of ledger_command_check. */
-bool ledger_lots_check(const struct ledger_command *command, struct error *error);
+[[nodiscard]] bool ledger_lots_check(const struct ledger_command *command, struct error *error);
 
 #endif

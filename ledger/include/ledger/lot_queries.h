@@ -35,15 +35,15 @@ struct lot_filter {
     bool needs_lots;
 };
 
-bool ledger_get_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
-                    struct lot_record *record, bool *found, struct error *error);
+[[nodiscard]] bool ledger_get_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                                  struct lot_record *record, bool *found, struct error *error);
 
 /* Lists lots by SKU and then by id, including those without units. */
 typedef bool (*ledger_lot_visit)(void *context, struct bytes sku, struct bytes lot,
                                  const struct lot_record *record, struct bytes cursor);
-bool ledger_list_lots(struct ledger *ledger, const struct lot_filter *filter, struct bytes cursor,
-                      ledger_lot_visit visit, void *context, struct buffer *next_cursor,
-                      struct error *error);
+[[nodiscard]] bool ledger_list_lots(struct ledger *ledger, const struct lot_filter *filter,
+                                    struct bytes cursor, ledger_lot_visit visit, void *context,
+                                    struct buffer *next_cursor, struct error *error);
 
 struct stocked_lot {
     struct lot_balance balance;
@@ -64,14 +64,15 @@ struct lot_stock {
  * its lots matches the filter. */
 typedef bool (*ledger_lot_stock_visit)(void *context, const struct lot_stock *stock,
                                        struct bytes cursor);
-bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filter,
-                           struct bytes cursor, ledger_lot_stock_visit visit, void *context,
-                           struct buffer *next_cursor, struct error *error);
+[[nodiscard]] bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filter,
+                                         struct bytes cursor, ledger_lot_stock_visit visit,
+                                         void *context, struct buffer *next_cursor,
+                                         struct error *error);
 
 /* Lists the history rows that involve filter->lot, by stock level and then in log order. All other
  * lots are removed from each row's `lots`. */
-bool ledger_trace_lot(struct ledger *ledger, const struct lot_filter *filter, struct bytes cursor,
-                      ledger_found_visit visit, void *context, struct buffer *next_cursor,
-                      struct error *error);
+[[nodiscard]] bool ledger_trace_lot(struct ledger *ledger, const struct lot_filter *filter,
+                                    struct bytes cursor, ledger_found_visit visit, void *context,
+                                    struct buffer *next_cursor, struct error *error);
 
 #endif

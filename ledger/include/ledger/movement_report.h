@@ -68,9 +68,10 @@ struct movement_report {
 
 /* Computes one page. Errors are as in report.h. `yield_hook` may be NULL. Free the report whether
  * or not the call succeeds. */
-bool ledger_report_movements(struct ledger *ledger, const struct report_request *request,
-                             const struct ledger_yield_hook *yield_hook,
-                             struct movement_report *report, struct error *error);
+[[nodiscard]] bool ledger_report_movements(struct ledger *ledger,
+                                           const struct report_request *request,
+                                           const struct ledger_yield_hook *yield_hook,
+                                           struct movement_report *report, struct error *error);
 void movement_report_free(struct movement_report *report);
 
 #endif

@@ -22,7 +22,7 @@ struct ledger *ledger_open_read_only(struct ledger_store store, uint16_t version
  * thread. The caller closes the ledger, even if loading fails or is skipped.
  */
 struct ledger *ledger_new_view(const struct ledger *live, struct ledger_store view);
-bool ledger_load_view(struct ledger *ledger, struct error *error);
+[[nodiscard]] bool ledger_load_view(struct ledger *ledger, struct error *error);
 
 /* Makes a ledger usable again after its store has given up a query. */
 void ledger_discard_query(struct ledger *ledger);

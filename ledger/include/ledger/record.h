@@ -1017,54 +1017,66 @@ void failed_lines_free(struct failed_lines *lines);
 
 /* Each encoder appends to `out`. */
 void stock_record_encode(struct buffer *out, const struct stock_record *stock);
-bool stock_record_decode(struct bytes value, struct stock_record *stock, struct error *error);
+[[nodiscard]] bool stock_record_decode(struct bytes value, struct stock_record *stock,
+                                       struct error *error);
 void order_record_encode(struct buffer *out, const struct order_record *order);
-bool order_record_decode(struct bytes value, struct order_record *order,
-                         struct order_lines *line_buffer, struct error *error);
+[[nodiscard]] bool order_record_decode(struct bytes value, struct order_record *order,
+                                       struct order_lines *line_buffer, struct error *error);
 /* Reads the creation and closing times of a valid order record, without decoding its lines. */
 void order_record_read_times(struct bytes value, int64_t *created_ms, int64_t *closed_ms);
 /* `index` and `sub` are stored in the row's key, so the decoder leaves them 0. */
 void history_record_encode(struct buffer *out, const struct history_record *row);
-bool history_record_decode(struct bytes value, struct history_record *row, struct error *error);
+[[nodiscard]] bool history_record_decode(struct bytes value, struct history_record *row,
+                                         struct error *error);
 void request_record_encode(struct buffer *out, const struct request_record *request);
-bool request_record_decode(struct bytes value, struct request_record *request,
-                           struct failed_lines *line_buffer, struct error *error);
+[[nodiscard]] bool request_record_decode(struct bytes value, struct request_record *request,
+                                         struct failed_lines *line_buffer, struct error *error);
 void clock_record_encode(struct buffer *out, const struct clock_record *clock);
-bool clock_record_decode(struct bytes value, struct clock_record *clock, struct error *error);
+[[nodiscard]] bool clock_record_decode(struct bytes value, struct clock_record *clock,
+                                       struct error *error);
 void settings_record_encode(struct buffer *out, const struct settings_record *record);
-bool settings_record_decode(struct bytes value, struct settings_record *record,
-                            struct error *error);
+[[nodiscard]] bool settings_record_decode(struct bytes value, struct settings_record *record,
+                                          struct error *error);
 void node_record_encode(struct buffer *out, const struct node_record *node);
-bool node_record_decode(struct bytes value, struct node_record *node, struct error *error);
+[[nodiscard]] bool node_record_decode(struct bytes value, struct node_record *node,
+                                      struct error *error);
 void warehouse_record_encode(struct buffer *out, const struct warehouse_record *warehouse);
-bool warehouse_record_decode(struct bytes value, struct warehouse_record *warehouse,
-                             struct error *error);
+[[nodiscard]] bool warehouse_record_decode(struct bytes value, struct warehouse_record *warehouse,
+                                           struct error *error);
 void transfer_record_encode(struct buffer *out, const struct transfer_record *transfer);
-bool transfer_record_decode(struct bytes value, struct transfer_record *transfer,
-                            struct transfer_lines *line_buffer, struct error *error);
+[[nodiscard]] bool transfer_record_decode(struct bytes value, struct transfer_record *transfer,
+                                          struct transfer_lines *line_buffer, struct error *error);
 /* An arrivals record holds the number of units expected at one time, which is never 0. */
 void arrivals_record_encode(struct buffer *out, int64_t quantity);
-bool arrivals_record_decode(struct bytes value, int64_t *quantity, struct error *error);
+[[nodiscard]] bool arrivals_record_decode(struct bytes value, int64_t *quantity,
+                                          struct error *error);
 void adjustment_record_encode(struct buffer *out, const struct adjustment_record *adjustment);
-bool adjustment_record_decode(struct bytes value, struct adjustment_record *adjustment,
-                              struct error *error);
+[[nodiscard]] bool adjustment_record_decode(struct bytes value,
+                                            struct adjustment_record *adjustment,
+                                            struct error *error);
 void adjustments_record_encode(struct buffer *out, const struct adjustments_record *counters);
-bool adjustments_record_decode(struct bytes value, struct adjustments_record *counters,
-                               struct error *error);
+[[nodiscard]] bool adjustments_record_decode(struct bytes value,
+                                             struct adjustments_record *counters,
+                                             struct error *error);
 void import_record_encode(struct buffer *out, const struct import_record *import);
-bool import_record_decode(struct bytes value, struct import_record *import, struct error *error);
+[[nodiscard]] bool import_record_decode(struct bytes value, struct import_record *import,
+                                        struct error *error);
 void imported_level_encode(struct buffer *out, const struct imported_level *level);
-bool imported_level_decode(struct bytes value, struct imported_level *level, struct error *error);
+[[nodiscard]] bool imported_level_decode(struct bytes value, struct imported_level *level,
+                                         struct error *error);
 /* A CUTOFF record lists 1 to LIMIT_CUTOFFS cutoffs. The decoder returns their number, or 0 if the
  * record is damaged. */
 void cutoffs_record_encode(struct buffer *out, const struct cutoff *cutoffs, uint32_t count);
 uint32_t cutoffs_record_decode(struct bytes value, struct cutoff cutoffs[LIMIT_CUTOFFS],
                                struct error *error);
 void count_record_encode(struct buffer *out, const struct count_record *count);
-bool count_record_decode(struct bytes value, struct count_record *count, struct error *error);
+[[nodiscard]] bool count_record_decode(struct bytes value, struct count_record *count,
+                                       struct error *error);
 void count_line_encode(struct buffer *out, const struct count_line *line);
-bool count_line_decode(struct bytes value, struct count_line *line, struct error *error);
+[[nodiscard]] bool count_line_decode(struct bytes value, struct count_line *line,
+                                     struct error *error);
 void digest_record_encode(struct buffer *out, struct hash128 digest);
-bool digest_record_decode(struct bytes value, struct hash128 *digest, struct error *error);
+[[nodiscard]] bool digest_record_decode(struct bytes value, struct hash128 *digest,
+                                        struct error *error);
 
 #endif

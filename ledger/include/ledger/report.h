@@ -215,13 +215,14 @@ size_t report_result_bytes(const struct report_result *result);
 void report_result_free(struct report_result *result); /* NULL is allowed */
 
 /* Computes one page. `yield_hook` may be NULL. Free the report whether or not the call succeeds. */
-bool ledger_report(struct ledger *ledger, const struct report_request *request,
-                   const struct ledger_yield_hook *yield_hook, struct report *report,
-                   struct error *error);
+[[nodiscard]] bool ledger_report(struct ledger *ledger, const struct report_request *request,
+                                 const struct ledger_yield_hook *yield_hook, struct report *report,
+                                 struct error *error);
 void report_free(struct report *report);
 
 /* Sums the current metrics of all stock levels. It reads no history. */
-bool ledger_sum_current_levels(struct ledger *ledger, const struct ledger_yield_hook *yield_hook,
-                               struct report_figures *totals, struct error *error);
+[[nodiscard]] bool ledger_sum_current_levels(struct ledger *ledger,
+                                             const struct ledger_yield_hook *yield_hook,
+                                             struct report_figures *totals, struct error *error);
 
 #endif

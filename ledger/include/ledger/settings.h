@@ -108,7 +108,7 @@ struct ledger_setting_change {
 int64_t *ledger_setting_value(struct ledger_settings *settings, unsigned number);
 /* Returns true if the value is in the setting's range. Otherwise sets an error that names the
  * setting. */
-bool ledger_setting_check(const char *name, int64_t value, struct error *error);
+[[nodiscard]] bool ledger_setting_check(const char *name, int64_t value, struct error *error);
 
 /* The allowed skew between a client's clock and ledger time. A request's timestamp may be this far
  * in the future. The maximum age of a request is the value of the setting request_retention minus

@@ -49,15 +49,17 @@ struct ledger_timeline {
 };
 
 /* Sets a new timeline's ancestors to `predecessor`, followed by the predecessor's ancestors. */
-bool ledger_timeline_inherit(struct ledger_store store, struct ledger_ancestor predecessor,
-                             struct ledger_timeline *timeline, struct error *error);
+[[nodiscard]] bool ledger_timeline_inherit(struct ledger_store store,
+                                           struct ledger_ancestor predecessor,
+                                           struct ledger_timeline *timeline, struct error *error);
 
-bool ledger_timeline_load(struct ledger_store store, struct ledger_timeline *timeline,
-                          struct error *error);
-bool ledger_timeline_store(struct ledger_store store, const struct ledger_timeline *timeline,
-                           struct error *error);
+[[nodiscard]] bool ledger_timeline_load(struct ledger_store store, struct ledger_timeline *timeline,
+                                        struct error *error);
+[[nodiscard]] bool ledger_timeline_store(struct ledger_store store,
+                                         const struct ledger_timeline *timeline,
+                                         struct error *error);
 
 /* Revokes the tokens of all users. The users and their grants stay. */
-bool ledger_drop_tokens(struct ledger *ledger, struct error *error);
+[[nodiscard]] bool ledger_drop_tokens(struct ledger *ledger, struct error *error);
 
 #endif

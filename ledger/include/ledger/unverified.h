@@ -39,8 +39,10 @@ struct unverified_level {
 /* Lists by SKU and then by warehouse, with the cursors of lot_queries.h. */
 typedef bool (*ledger_unverified_visit)(void *context, const struct unverified_level *level,
                                         struct bytes cursor);
-bool ledger_list_unverified(struct ledger *ledger, const struct unverified_filter *filter,
-                            struct bytes cursor, ledger_unverified_visit visit, void *context,
-                            struct buffer *next_cursor, struct error *error);
+[[nodiscard]] bool ledger_list_unverified(struct ledger *ledger,
+                                          const struct unverified_filter *filter,
+                                          struct bytes cursor, ledger_unverified_visit visit,
+                                          void *context, struct buffer *next_cursor,
+                                          struct error *error);
 
 #endif

@@ -46,10 +46,10 @@ struct ledger_grants {
     struct bytes encoded;
 };
 
-bool ledger_grant_check(const struct ledger_grant *grant, struct error *error);
+[[nodiscard]] bool ledger_grant_check(const struct ledger_grant *grant, struct error *error);
 /* Appends a grant, which must be valid. */
 void ledger_grant_write(struct buffer *out, const struct ledger_grant *grant);
-bool ledger_grants_check(const struct ledger_grants *grants, struct error *error);
+[[nodiscard]] bool ledger_grants_check(const struct ledger_grants *grants, struct error *error);
 /* Decodes all grants. Returns false if they are damaged, which cannot happen for a decoded user. */
 bool ledger_grants_read(const struct ledger_grants *grants,
                         struct ledger_grant decoded[LIMIT_GRANTS]);
@@ -75,9 +75,9 @@ struct ledger_limits {
     struct bytes encoded;
 };
 
-bool ledger_limit_check(const struct ledger_limit *limit, struct error *error);
+[[nodiscard]] bool ledger_limit_check(const struct ledger_limit *limit, struct error *error);
 void ledger_limit_write(struct buffer *out, const struct ledger_limit *limit);
-bool ledger_limits_check(const struct ledger_limits *limits, struct error *error);
+[[nodiscard]] bool ledger_limits_check(const struct ledger_limits *limits, struct error *error);
 bool ledger_limits_read(const struct ledger_limits *limits,
                         struct ledger_limit decoded[LIMIT_CALL_LIMITS]);
 
@@ -111,11 +111,13 @@ struct users_record {
 };
 
 void user_record_encode(struct buffer *out, const struct user_record *user);
-bool user_record_decode(struct bytes value, struct user_record *user, struct error *error);
+[[nodiscard]] bool user_record_decode(struct bytes value, struct user_record *user,
+                                      struct error *error);
 void users_record_encode(struct buffer *out, const struct users_record *users);
-bool users_record_decode(struct bytes value, struct users_record *users, struct error *error);
+[[nodiscard]] bool users_record_decode(struct bytes value, struct users_record *users,
+                                       struct error *error);
 /* A token record holds the name of the token's user. */
 void token_record_encode(struct buffer *out, struct bytes name);
-bool token_record_decode(struct bytes value, struct bytes *name, struct error *error);
+[[nodiscard]] bool token_record_decode(struct bytes value, struct bytes *name, struct error *error);
 
 #endif

@@ -67,17 +67,19 @@ bool contacts_is_reachable(const struct contacts *contacts, const struct contact
  * later with its own error. `match_index` is the last entry that the affected node is known to have
  * stored.
  */
-bool contacts_allow_change(const struct contacts *contacts, const struct contacts_view *view,
-                           const struct replica_change *change, uint64_t match_index,
-                           struct error *why);
+[[nodiscard]] bool contacts_allow_change(const struct contacts *contacts,
+                                         const struct contacts_view *view,
+                                         const struct replica_change *change, uint64_t match_index,
+                                         struct error *why);
 
 /* Returns true if the change promotes a standby, or removes a voter other than this node. */
 bool contacts_change_alters_voters(const struct contacts_view *view,
                                    const struct replica_change *change);
 /* Returns true if a majority of the voters that result from the change has synced the entry at
  * `index`. Otherwise sets `why`. synced[i] is the last index that members[i] has synced. */
-bool contacts_quorum_has_synced(const struct contacts_view *view,
-                                const struct replica_change *change, const uint64_t *synced,
-                                uint64_t index, struct error *why);
+[[nodiscard]] bool contacts_quorum_has_synced(const struct contacts_view *view,
+                                              const struct replica_change *change,
+                                              const uint64_t *synced, uint64_t index,
+                                              struct error *why);
 
 #endif

@@ -19,15 +19,16 @@
 /* Encodes the currently applied registrations for incarnations_store. */
 void incarnations_encode(const struct core *core, struct buffer *out);
 /* Writes the file. May be called from any thread, but not concurrently. */
-bool incarnations_store(const struct core *core, struct bytes encoded, struct error *error);
+[[nodiscard]] bool incarnations_store(const struct core *core, struct bytes encoded,
+                                      struct error *error);
 /* Calls incarnations_encode and incarnations_store. */
-bool incarnations_store_current(const struct core *core, struct error *error);
+[[nodiscard]] bool incarnations_store_current(const struct core *core, struct error *error);
 
 /* Checks the file at startup.
  * - If the state database is open, rewrites a missing, damaged or outdated file.
  * - If the state database is not open, loads the registrations from the file. Sets *is_complete to
  *   false if some may be missing. */
-bool incarnations_start(struct core *core, uint64_t snapshot_index, bool *is_complete,
-                        struct error *error);
+[[nodiscard]] bool incarnations_start(struct core *core, uint64_t snapshot_index, bool *is_complete,
+                                      struct error *error);
 
 #endif

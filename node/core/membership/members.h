@@ -23,7 +23,7 @@ bool core_has_joined(const struct core *core, uint64_t member_id);
 void core_note_removal(struct core *core);
 /* Runs the checks of a membership change that the replica cannot do itself. Returns false and sets
  * `why` if the change is refused. */
-bool core_allows_change(const struct core *core, const struct replica_change *change,
-                        struct error *why);
+[[nodiscard]] bool core_allows_change(const struct core *core, const struct replica_change *change,
+                                      struct error *why);
 
 #endif

@@ -25,7 +25,8 @@ struct startup_load {
 
 /* Opens the data directory, log, state and ledger, and stores them in `core`. Fills in `found`.
  * After a failure, call core_close to close the parts that were opened. */
-bool startup_load_open(struct core *core, struct startup_load *found, struct error *error);
+[[nodiscard]] bool startup_load_open(struct core *core, struct startup_load *found,
+                                     struct error *error);
 /* Returns the newest encoded member list, from the log or else from the snapshot. */
 struct bytes startup_load_members(const struct startup_load *found);
 void startup_load_free(struct startup_load *found); /* NULL is allowed */

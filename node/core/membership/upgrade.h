@@ -15,7 +15,8 @@
 unsigned core_version_supported_by_all(const struct core *core);
 /* Returns true if the ledger may be raised to `version`. Otherwise sets `why`, which lists the
  * members that are not ready. */
-bool core_may_raise_version(const struct core *core, unsigned version, struct error *why);
+[[nodiscard]] bool core_may_raise_version(const struct core *core, unsigned version,
+                                          struct error *why);
 /* Encodes the command that raises the version into `proposal`. The caller must propose it in the
  * same event-loop iteration. */
 void core_fill_raise_version(struct proposal *proposal, unsigned version);

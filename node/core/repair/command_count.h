@@ -22,7 +22,8 @@ struct command_count command_count_of(uint64_t first_index, uint64_t last_index)
 /* Counts the next few megabytes of the range, unless the count is complete or has failed. Returns
  * false, and sets `error`, if the disk has failed. A trimmed or damaged entry only fails the count.
  */
-bool command_count_step(struct command_count *count, struct log_store *log, struct error *error);
+[[nodiscard]] bool command_count_step(struct command_count *count, struct log_store *log,
+                                      struct error *error);
 bool command_count_is_complete(const struct command_count *count);
 
 #endif

@@ -95,7 +95,7 @@ const char *damage_kind_name(enum damage_kind kind);
 const char *damage_repair_status(const struct core *core);
 
 /* Loads the records of earlier runs. Called when the core is opened. */
-bool damage_load(struct core *core, struct error *error);
+[[nodiscard]] bool damage_load(struct core *core, struct error *error);
 /* Logs the loaded records when the core starts. Also records `state_error` as damage if the state
  * could not be opened. */
 void damage_start(struct core *core, const struct error *state_error);

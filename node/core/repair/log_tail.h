@@ -47,22 +47,23 @@ struct log_tail_watch {
 
 /* Compares the log with its mark before the replica starts. Sets *lost_term to the term of an
  * unrepaired loss, or to 0 if there is none. The caller passes it on as replica_disk.lost_term. */
-bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error);
+[[nodiscard]] bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error);
 /* Checks for lost entries without writing anything, on a core that is open but not started. Sets
  * `finding` to a description of an unrepaired loss, or leaves it empty. Returns false if the mark
  * cannot be read. */
-bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error);
+[[nodiscard]] bool log_tail_inspect(const struct core *core, struct error *finding,
+                                    struct error *error);
 /* Records the loss of acknowledged log entries as damage. Implements replica_env.log_lost. */
-bool log_tail_report(struct core *core, uint64_t term, uint64_t index, bool has_voted,
-                     struct error *error);
+[[nodiscard]] bool log_tail_report(struct core *core, uint64_t term, uint64_t index, bool has_voted,
+                                   struct error *error);
 /* Returns the alarm that acknowledged writes may be lost, or "" if there is none. */
 const char *log_tail_possible_loss(const struct core *core);
 /* Checks whether the data directory was replaced by an older copy. Each node announces its marks to
  * its peers. `sequence` and `term` come from the last mark that this peer received before this node
  * restarted. If this node started with a lower value of either, it abstains from elections. Returns
  * false on a fatal error. */
-bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
-                              struct error *error);
+[[nodiscard]] bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence,
+                                            uint64_t term, struct error *error);
 /* Returns true if --accept-log-loss names the term of this node's loss. An option that the operator
  * leaves set therefore cannot hide a later loss. */
 bool log_tail_is_loss_accepted(const struct core *core);
@@ -72,6 +73,6 @@ void log_tail_apply_override(struct core *core);
 /* Updates the mark, and clears the damage when the replica has caught up. */
 void log_tail_upkeep(struct core *core);
 /* Stores the final mark. No entries may be appended afterwards. */
-bool log_tail_close(struct core *core, struct error *error);
+[[nodiscard]] bool log_tail_close(struct core *core, struct error *error);
 
 #endif

@@ -47,7 +47,8 @@ struct backup_wait {
 
 /* Starts creating a backup that includes every entry applied so far. Returns false and sets `why`
  * if that is not possible now. */
-bool backups_begin(struct backups *backups, struct backup_wait *wait, struct error *why);
+[[nodiscard]] bool backups_begin(struct backups *backups, struct backup_wait *wait,
+                                 struct error *why);
 
 /* backups_find returns the description of the backup with this name, or NULL if it does not exist.
  * The checksums are not filled in until backups_finish. backups_name returns the current backup's
@@ -58,23 +59,24 @@ struct hash128 backups_name(const struct backups *backups);
 /* Starts reading up to `max_bytes` of a file, given by its position in the description's list.
  * Returns false and sets `why` if the backup is gone, the position is invalid, or another part is
  * being read. */
-bool backups_read(struct backups *backups, struct hash128 name, size_t file, uint64_t offset,
-                  size_t max_bytes, struct backup_wait *wait, struct error *why);
+[[nodiscard]] bool backups_read(struct backups *backups, struct hash128 name, size_t file,
+                                uint64_t offset, size_t max_bytes, struct backup_wait *wait,
+                                struct error *why);
 
 /* Returns the identity of a file of the current backup. Copies of the same immutable file have the
  * same identity. The result is empty for a file that can change. */
 struct bytes backups_identity(const struct backups *backups, size_t file);
 /* A client that already has a file with the same identity can skip it and supply its checksum.
  * Check with backups_may_skip before calling backups_skip. */
-bool backups_may_skip(const struct backups *backups, struct hash128 name, size_t file,
-                      struct error *why);
+[[nodiscard]] bool backups_may_skip(const struct backups *backups, struct hash128 name, size_t file,
+                                    struct error *why);
 void backups_skip(struct backups *backups, size_t file, uint32_t checksum);
 
 /* Completes the backup, and returns its encoded description with the checksums. The files are then
  * removed, but this call can be repeated until another backup begins. Returns false if the backup
  * is gone, or if a file was neither skipped nor read completely. */
-bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *description,
-                    struct error *why);
+[[nodiscard]] bool backups_finish(struct backups *backups, struct hash128 name,
+                                  struct bytes *description, struct error *why);
 /* Gives up the backup, so that the next upkeep removes it. */
 void backups_abandon(struct backups *backups, struct hash128 name);
 

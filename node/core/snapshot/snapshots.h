@@ -63,7 +63,8 @@ void snapshots_upkeep(struct snapshots *snapshots);
 
 /* Queues a request for a snapshot. Returns false and sets `why` if no snapshot can be taken now, or
  * if too many requests are waiting. `ended` is never called before this function returns. */
-bool snapshots_request(struct snapshots *snapshots, struct snapshot_call *call, struct error *why);
+[[nodiscard]] bool snapshots_request(struct snapshots *snapshots, struct snapshot_call *call,
+                                     struct error *why);
 /* Returns when this process last took or installed a snapshot, in Unix milliseconds, or 0 if it
  * never has. */
 int64_t snapshots_taken_ms(const struct snapshots *snapshots);

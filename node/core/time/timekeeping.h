@@ -57,8 +57,8 @@ struct time_change {
 /* Accepts a jump of the voters' wall clocks: the leader's next entry sets ledger time to their
  * time. If `expected_ms` is not 0, the clocks must be within LIMIT_CLOCK_STEP_MS of that time. On
  * failure, returns false, sets `why` and changes nothing. */
-bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_change *change,
-                       struct error *why);
+[[nodiscard]] bool core_confirm_time(struct core *core, int64_t expected_ms,
+                                     struct time_change *change, struct error *why);
 
 /* Handles a PEER_PING or PEER_PONG message. */
 void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_message *message);

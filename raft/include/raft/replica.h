@@ -227,8 +227,9 @@ struct replica_disk {
 
 /* Appends to `out` the data of entry 1 for these initial members, and stores its hash in
  * *cluster_id (rule 0). Returns false if the members are invalid. */
-bool replica_bootstrap_entry(const struct replica_member *members, size_t count, struct buffer *out,
-                             uint64_t *cluster_id, struct error *error);
+[[nodiscard]] bool replica_bootstrap_entry(const struct replica_member *members, size_t count,
+                                           struct buffer *out, uint64_t *cluster_id,
+                                           struct error *error);
 /* Returns the id of the cluster whose entry 1 has this data. */
 uint64_t replica_cluster_id(struct bytes bootstrap);
 /* Copies the address of node `id` from an encoded configuration. Returns false if the configuration
@@ -244,22 +245,23 @@ struct replica *replica_open(const struct replica_config *config, const struct r
                              struct error *error);
 /* Validates `disk` and starts the replica from it. A sole voter first stores a new term (rule
  * 11). */
-bool replica_start(struct replica *replica, const struct replica_disk *disk, uint64_t now_ms,
-                   struct error *error);
+[[nodiscard]] bool replica_start(struct replica *replica, const struct replica_disk *disk,
+                                 uint64_t now_ms, struct error *error);
 void replica_close(struct replica *replica);
 
 /* Handles a decoded message. peer_id must be the id from the connection's handshake (rule 15).
  * Releases the message's contents with peer_message_free, even on failure. */
-bool replica_receive(struct replica *replica, uint64_t peer_id, struct peer_message *message,
-                     uint64_t now_ms, struct error *error);
+[[nodiscard]] bool replica_receive(struct replica *replica, uint64_t peer_id,
+                                   struct peer_message *message, uint64_t now_ms,
+                                   struct error *error);
 /* Reports a new connection to the peer. The replica ignores the peer's replies until it has sent a
  * request over the new connection (rule 5). */
 void replica_peer_connected(struct replica *replica, uint64_t peer_id);
 /* Reports that the write_log call with this generation is synced up to last_index. */
-bool replica_log_written(struct replica *replica, uint64_t generation, uint64_t last_index,
-                         uint64_t now_ms, struct error *error);
+[[nodiscard]] bool replica_log_written(struct replica *replica, uint64_t generation,
+                                       uint64_t last_index, uint64_t now_ms, struct error *error);
 /* Reports that the entry for which `apply` returned REPLICA_APPLYING has been applied. */
-bool replica_applied(struct replica *replica, uint64_t now_ms, struct error *error);
+[[nodiscard]] bool replica_applied(struct replica *replica, uint64_t now_ms, struct error *error);
 /*
  * Runs the timers and applies pending entries. Call it once in each event-loop iteration, and no
  * later than replica_next_ms.
@@ -267,7 +269,7 @@ bool replica_applied(struct replica *replica, uint64_t now_ms, struct error *err
  * Each tick renews the budget for applying entries, which all calls share until the next tick. The
  * budget keeps a backlog of entries from delaying the messages of peers.
  */
-bool replica_tick(struct replica *replica, uint64_t now_ms, struct error *error);
+[[nodiscard]] bool replica_tick(struct replica *replica, uint64_t now_ms, struct error *error);
 /* Returns the time at which replica_tick must be called next. */
 uint64_t replica_next_ms(const struct replica *replica);
 
@@ -277,8 +279,8 @@ uint64_t replica_next_ms(const struct replica *replica);
 bool replica_can_submit(const struct replica *replica);
 /* Submits an ENTRY_COMMAND and takes over the caller's reference to it. Stores in *index the index
  * that the entry will have if it commits. Requires replica_can_submit. */
-bool replica_submit(struct replica *replica, struct entry *entry, uint64_t now_ms, uint64_t *index,
-                    struct error *error);
+[[nodiscard]] bool replica_submit(struct replica *replica, struct entry *entry, uint64_t now_ms,
+                                  uint64_t *index, struct error *error);
 
 /*
  * Begins a linearizable read, which does not write to the log (read_index.c). Works on the leader
@@ -305,15 +307,16 @@ bool replica_can_snapshot(const struct replica *replica);
  * must be above that of the last snapshot, and at most the applied index. The configuration bytes
  * stay valid until replica_snapshot_taken. Returns false if the log cannot be read, in which case
  * the process must stop. */
-bool replica_snapshot_at(struct replica *replica, uint64_t index, struct replica_snapshot *snapshot,
-                         struct error *error);
+[[nodiscard]] bool replica_snapshot_at(struct replica *replica, uint64_t index,
+                                       struct replica_snapshot *snapshot, struct error *error);
 /* Reports that the snapshot from replica_snapshot_at is stored durably. The entries up to the
  * snapshot are then obsolete, except for the last limits.trailing_entries, which are kept for slow
  * followers. With `keeps_log`, all entries are kept. Stores in *trim_up_to the last index that may
  * be removed from the log on disk, or 0 if there is none. */
-bool replica_snapshot_taken(struct replica *replica, const struct replica_snapshot *snapshot,
-                            bool keeps_log, uint64_t now_ms, uint64_t *trim_up_to,
-                            struct error *error);
+[[nodiscard]] bool replica_snapshot_taken(struct replica *replica,
+                                          const struct replica_snapshot *snapshot, bool keeps_log,
+                                          uint64_t now_ms, uint64_t *trim_up_to,
+                                          struct error *error);
 
 /*
  * Reports that the checkpoint from the last fetch_snapshot callback is complete, verified and
@@ -322,14 +325,15 @@ bool replica_snapshot_taken(struct replica *replica, const struct replica_snapsh
  * If *wanted is set to false, the snapshot is no longer needed and the owner must discard it.
  * Otherwise the install_snapshot callback follows as soon as no log write is pending.
  */
-bool replica_snapshot_staged(struct replica *replica, uint64_t now_ms, bool *wanted,
-                             struct error *error);
+[[nodiscard]] bool replica_snapshot_staged(struct replica *replica, uint64_t now_ms, bool *wanted,
+                                           struct error *error);
 /* Reports that the checkpoint could not be fetched. The next offer starts a new fetch, even if it
  * is for the same snapshot. */
 void replica_snapshot_fetch_failed(struct replica *replica);
 /* Reports that the install_snapshot callback has finished. The state is at the snapshot's index,
  * and the log is empty and continues from there. */
-bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
+[[nodiscard]] bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms,
+                                              struct error *error);
 
 /* Reports that this node's data directory was replaced by an older copy (rule 16). The evidence
  * comes from a peer, which remembers that this node had reached `term`. The replica calls
@@ -338,8 +342,8 @@ bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct
  * The replica ignores the report if its log has already caught up. The log counts as caught up if
  * it has an entry of a term after `term`, and that entry arrived before the replica first voted or
  * campaigned in this run. */
-bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
-                           uint64_t now_ms, struct error *error);
+[[nodiscard]] bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
+                                         uint64_t now_ms, struct error *error);
 
 /* The operator's overrides of rule 16. Both give up the lost entries that no reachable node has.
  * After replica_accept_loss, the replica votes and campaigns again. After replica_vote_only_for, it
@@ -372,18 +376,18 @@ enum replica_fit {
 /* Checks whether the replica can resume applying its log on top of this copy, and stores the result
  * in *fit. A copy that fits remains usable until the next snapshot. Returns false if the log cannot
  * be read. */
-bool replica_check_copy(struct replica *replica, const struct replica_copy *copy,
-                        enum replica_fit *fit, struct error *error);
+[[nodiscard]] bool replica_check_copy(struct replica *replica, const struct replica_copy *copy,
+                                      enum replica_fit *fit, struct error *error);
 /* Ends a halt after the owner has replaced its state with a copy that fits. Applying resumes after
  * copy->index, which may be below the previous applied index. The log, term, vote and configuration
  * do not change. */
-bool replica_resume(struct replica *replica, const struct replica_copy *copy, uint64_t now_ms,
-                    struct error *error);
+[[nodiscard]] bool replica_resume(struct replica *replica, const struct replica_copy *copy,
+                                  uint64_t now_ms, struct error *error);
 /* Like replica_transfer_leadership, but for a leader that might be unable to apply its log, such as
  * a halted one. Waits only until the target's log matches the leader's. The outcome of unapplied
  * proposals is then unknown. */
-bool replica_abdicate(struct replica *replica, uint64_t to, uint64_t now_ms, bool *accepted,
-                      struct error *why, struct error *error);
+[[nodiscard]] bool replica_abdicate(struct replica *replica, uint64_t to, uint64_t now_ms,
+                                    bool *accepted, struct error *why, struct error *error);
 /* Marks the entries up to `up_to` as damaged on disk. A snapshot at a higher index then trims them,
  * instead of keeping them for slow followers. 0 clears the mark. */
 void replica_discard_entries(struct replica *replica, uint64_t up_to);
@@ -441,9 +445,9 @@ struct replica_change {
  * An accepted change takes effect on each node as soon as it is in that node's log. It can still be
  * rolled back if the leader changes before it commits. replica_members returns the current result.
  */
-bool replica_change_members(struct replica *replica, const struct replica_change *change,
-                            uint64_t now_ms, bool *accepted, struct error *why,
-                            struct error *error);
+[[nodiscard]] bool replica_change_members(struct replica *replica,
+                                          const struct replica_change *change, uint64_t now_ms,
+                                          bool *accepted, struct error *why, struct error *error);
 
 /*
  * Transfers leadership to the voter `to` (rule 13). If `to` is 0, the voter with the highest match
@@ -455,8 +459,9 @@ bool replica_change_members(struct replica *replica, const struct replica_change
  * reports the outcome. If the transfer takes more than a few election timeouts, it is abandoned and
  * this replica remains the leader.
  */
-bool replica_transfer_leadership(struct replica *replica, uint64_t to, uint64_t now_ms,
-                                 bool *accepted, struct error *why, struct error *error);
+[[nodiscard]] bool replica_transfer_leadership(struct replica *replica, uint64_t to,
+                                               uint64_t now_ms, bool *accepted, struct error *why,
+                                               struct error *error);
 
 struct replica_status {
     enum replica_state state;

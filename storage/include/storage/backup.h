@@ -21,7 +21,8 @@ struct backup_description {
 
 void backup_description_encode(const struct backup_description *description, struct buffer *out);
 /* The caller frees description->list, even after a failure. */
-bool backup_description_decode(struct bytes encoded, struct backup_description *description,
-                               struct error *error);
+[[nodiscard]] bool backup_description_decode(struct bytes encoded,
+                                             struct backup_description *description,
+                                             struct error *error);
 
 #endif

@@ -44,17 +44,17 @@ struct checkpoint_list {
 
 /* Lists the files in the directory and computes their checksums. The directory must not change any
  * more. The caller frees the list, even after a failure. */
-bool checkpoint_list_make(const struct file_system *files, const char *directory,
-                          struct checkpoint_list *list, struct error *error);
+[[nodiscard]] bool checkpoint_list_make(const struct file_system *files, const char *directory,
+                                        struct checkpoint_list *list, struct error *error);
 /* Like checkpoint_list_make, but collects only names and sizes. Every checksum is 0. */
-bool checkpoint_list_measure(const struct file_system *files, const char *directory,
-                             struct checkpoint_list *list, struct error *error);
+[[nodiscard]] bool checkpoint_list_measure(const struct file_system *files, const char *directory,
+                                           struct checkpoint_list *list, struct error *error);
 void checkpoint_list_free(struct checkpoint_list *list);
 /* Appends the list in its wire format. */
 void checkpoint_list_encode(const struct checkpoint_list *list, struct buffer *out);
 /* Decodes and validates a list. The caller frees the list, even after a failure. */
-bool checkpoint_list_decode(struct bytes encoded, struct checkpoint_list *list,
-                            struct error *error);
+[[nodiscard]] bool checkpoint_list_decode(struct bytes encoded, struct checkpoint_list *list,
+                                          struct error *error);
 
 /* ---- sending ---- */
 
@@ -68,8 +68,9 @@ void checkpoint_reader_close(struct checkpoint_reader *reader);
 /* Appends up to max_bytes of list->files[file], starting at `offset`. Returns false if the read
  * fails or the range does not exist. The range comes from a peer, so an invalid one is an ordinary
  * error, not a bug in the caller. */
-bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint64_t offset,
-                            size_t max_bytes, struct buffer *out, struct error *error);
+[[nodiscard]] bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file,
+                                          uint64_t offset, size_t max_bytes, struct buffer *out,
+                                          struct error *error);
 
 /* ---- receiving ---- */
 
@@ -106,6 +107,7 @@ enum checkpoint_taken {
 enum checkpoint_taken checkpoint_receiver_take(struct checkpoint_receiver *receiver,
                                                struct bytes data, struct error *error);
 /* Syncs the directory, which may then be installed. All files must be complete. */
-bool checkpoint_receiver_finish(struct checkpoint_receiver *receiver, struct error *error);
+[[nodiscard]] bool checkpoint_receiver_finish(struct checkpoint_receiver *receiver,
+                                              struct error *error);
 
 #endif

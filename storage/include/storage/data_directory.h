@@ -59,8 +59,8 @@ struct data_owner {
     uint64_t node_id;
     struct snapshot snapshot;
 };
-bool data_directory_owner(const struct file_system *files, const char *path,
-                          struct data_owner *owner, struct error *error);
+[[nodiscard]] bool data_directory_owner(const struct file_system *files, const char *path,
+                                        struct data_owner *owner, struct error *error);
 
 /* Returns true if data_directory_open created the manifest. */
 bool data_directory_is_new(const struct data_directory *directory);
@@ -91,27 +91,28 @@ const char *data_directory_state_path(const struct data_directory *directory);
  * is durable when the function returns true. */
 
 /* Stores the term and the vote (docs/internals/replication.md, rule 3). */
-bool data_directory_store_hard_state(struct data_directory *directory, uint64_t term,
-                                     uint64_t voted_for, struct error *error);
-bool data_directory_store_predecessor(struct data_directory *directory, uint64_t cluster_id,
-                                      struct error *error);
+[[nodiscard]] bool data_directory_store_hard_state(struct data_directory *directory, uint64_t term,
+                                                   uint64_t voted_for, struct error *error);
+[[nodiscard]] bool data_directory_store_predecessor(struct data_directory *directory,
+                                                    uint64_t cluster_id, struct error *error);
 /* Records a snapshot of the current state. The snapshot must be newer than the previous one, and
  * the database must have flushed up to its index. The log may be trimmed afterwards. */
-bool data_directory_store_snapshot(struct data_directory *directory,
-                                   const struct snapshot *snapshot, struct error *error);
+[[nodiscard]] bool data_directory_store_snapshot(struct data_directory *directory,
+                                                 const struct snapshot *snapshot,
+                                                 struct error *error);
 /* Records that the log holds an entry. Call it after the first entry is durable and before that
  * entry is acknowledged. Later calls do nothing. */
-bool data_directory_begin_log(struct data_directory *directory, struct error *error);
+[[nodiscard]] bool data_directory_begin_log(struct data_directory *directory, struct error *error);
 /* Clears the lineage after the state of `generation` has been verified. Does nothing if that
  * generation has been replaced, or if the lineage is already empty. */
-bool data_directory_clear_lineage(struct data_directory *directory, uint64_t generation,
-                                  struct error *error);
+[[nodiscard]] bool data_directory_clear_lineage(struct data_directory *directory,
+                                                uint64_t generation, struct error *error);
 
 /* Repairs the manifest, which has two slots for its record. Writes the in-memory record to both
  * slots. The damaged slot (0 or 1) is written first, so that a crash cannot leave both damaged. The
  * in-memory record is the newest, so no vote is lost. */
-bool data_directory_repair_manifest(struct data_directory *directory, uint64_t damaged_slot,
-                                    struct error *error);
+[[nodiscard]] bool data_directory_repair_manifest(struct data_directory *directory,
+                                                  uint64_t damaged_slot, struct error *error);
 
 /* ---- notes ---- */
 
@@ -120,12 +121,14 @@ bool data_directory_repair_manifest(struct data_directory *directory, uint64_t d
 #define DATA_NOTE_MAX_BYTES (1u << 20)
 
 /* Replaces the note atomically; it is synced when this returns true. */
-bool data_directory_store_note(const struct data_directory *directory, const char *name,
-                               struct bytes content, struct error *error);
+[[nodiscard]] bool data_directory_store_note(const struct data_directory *directory,
+                                             const char *name, struct bytes content,
+                                             struct error *error);
 /* Appends the note's content to `content`. *found is false if the note is missing, is damaged or
  * belongs to another directory. Returns false only if the disk fails. */
-bool data_directory_load_note(const struct data_directory *directory, const char *name,
-                              struct buffer *content, bool *found, struct error *error);
+[[nodiscard]] bool data_directory_load_note(const struct data_directory *directory,
+                                            const char *name, struct buffer *content, bool *found,
+                                            struct error *error);
 
 /* ---- installing a state from another node ---- */
 
@@ -144,22 +147,24 @@ const char *data_directory_staging_path(const struct data_directory *directory);
  *
  * If the node crashes after step 2, the next start completes the remaining steps.
  */
-bool data_directory_install(struct data_directory *directory, const struct snapshot *snapshot,
-                            const struct lineage *lineage, struct error *error);
+[[nodiscard]] bool data_directory_install(struct data_directory *directory,
+                                          const struct snapshot *snapshot,
+                                          const struct lineage *lineage, struct error *error);
 /* Makes the staged state the current one for a repair, without changing the snapshot or the log.
  * The staged state's applied index must be at least the snapshot's index. The log must hold the
  * entry at that applied index. Call data_directory_remove_old afterwards. */
-bool data_directory_replace_state(struct data_directory *directory, const struct lineage *lineage,
-                                  struct error *error);
+[[nodiscard]] bool data_directory_replace_state(struct data_directory *directory,
+                                                const struct lineage *lineage, struct error *error);
 /* Removes all earlier generations. This can be slow, because a state's files are large. */
-bool data_directory_remove_old(struct data_directory *directory, struct error *error);
+[[nodiscard]] bool data_directory_remove_old(struct data_directory *directory, struct error *error);
 /* Keeps the previous generation, which must be closed, as DIR/replaced-state, in place of any that
  * was kept before. Call data_directory_remove_old afterwards. */
-bool data_directory_keep_old(struct data_directory *directory, struct error *error);
+[[nodiscard]] bool data_directory_keep_old(struct data_directory *directory, struct error *error);
 /* Measures the free disk space. If it is less than `wanted_bytes`, first deletes
  * DIR/replaced-state, which can be slow. */
-bool data_directory_make_space(struct data_directory *directory, uint64_t wanted_bytes,
-                               uint64_t *free_bytes, struct error *error);
+[[nodiscard]] bool data_directory_make_space(struct data_directory *directory,
+                                             uint64_t wanted_bytes, uint64_t *free_bytes,
+                                             struct error *error);
 
 /* ---- checkpoints for other nodes ---- */
 

@@ -10,13 +10,14 @@
 #include "storage/file.h"
 
 /* Succeeds if the directory is absent, or contains neither a node's data nor foreign files. */
-bool empty_directory_check(const char *path, struct error *error);
+[[nodiscard]] bool empty_directory_check(const char *path, struct error *error);
 
 /* Stores the plan, and creates the directory if it is absent. */
-bool empty_directory_store_plan(const char *path, struct bytes plan, struct error *error);
+[[nodiscard]] bool empty_directory_store_plan(const char *path, struct bytes plan,
+                                              struct error *error);
 /* These load and remove the plan. Both also work after the manifest has been created. */
-bool empty_directory_load_plan(const char *path, struct buffer *plan, bool *found,
-                               struct error *error);
-bool empty_directory_remove_plan(const char *path, struct error *error);
+[[nodiscard]] bool empty_directory_load_plan(const char *path, struct buffer *plan, bool *found,
+                                             struct error *error);
+[[nodiscard]] bool empty_directory_remove_plan(const char *path, struct error *error);
 
 #endif

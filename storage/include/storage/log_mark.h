@@ -31,13 +31,13 @@ struct log_mark *log_mark_open(const struct file_system *files, const char *dire
                                uint64_t incarnation, struct log_end *found, struct error *error);
 /* Reads the mark without creating or changing the file. *found is all zeros if the file is missing
  * or has no valid slot for this incarnation. */
-bool log_mark_read(const struct file_system *files, const char *directory, uint64_t incarnation,
-                   struct log_end *found, struct error *error);
+[[nodiscard]] bool log_mark_read(const struct file_system *files, const char *directory,
+                                 uint64_t incarnation, struct log_end *found, struct error *error);
 void log_mark_close(struct log_mark *mark); /* NULL is allowed */
 
 /* Stores `end` as the new mark, even if it is earlier than the current mark. The new mark is
  * durable when this returns true. */
-bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *error);
+[[nodiscard]] bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *error);
 
 /* Returns how many marks this incarnation has stored, or 0 if no slot was valid. */
 uint64_t log_mark_sequence(const struct log_mark *mark);

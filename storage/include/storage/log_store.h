@@ -84,8 +84,8 @@ typedef bool (*log_store_visit)(void *context, const struct log_record *record,
 struct log_store *log_store_open(const struct log_store_options *options, log_store_visit visit,
                                  void *context, struct error *dropped, struct error *error);
 /* Passes the log's records to `visit` as log_store_open does, but changes nothing on disk. */
-bool log_store_scan(const struct log_store_options *options, log_store_visit visit, void *context,
-                    struct error *error);
+[[nodiscard]] bool log_store_scan(const struct log_store_options *options, log_store_visit visit,
+                                  void *context, struct error *error);
 void log_store_close(struct log_store *store);
 
 /*
@@ -96,8 +96,8 @@ void log_store_close(struct log_store *store);
  * first index and its last index + 1. Each record may have up to LIMIT_ENTRY_BYTES. Records that
  * exceed LIMIT_LOG_BATCH_BYTES together are split into batches, each with its own write and sync.
  */
-bool log_store_append(struct log_store *store, const struct log_record *records, size_t count,
-                      struct error *error);
+[[nodiscard]] bool log_store_append(struct log_store *store, const struct log_record *records,
+                                    size_t count, struct error *error);
 /*
  * Reads records starting at first_index, up to max_count records and max_bytes of data. It reads at
  * least one record, but may stop before those limits, so continue with the next index. The records'
@@ -115,10 +115,11 @@ bool log_store_is_trimmed(const struct log_store *store, uint64_t index);
 /* Removes the segments whose entries are all at or below up_to_index, which a stored snapshot must
  * cover. The remaining log begins at or below up_to_index + 1. The segment with the last entry is
  * always kept. This can be slow, because each removal is synced and throttled (log_segments.h). */
-bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error *error);
+[[nodiscard]] bool log_store_trim(struct log_store *store, uint64_t up_to_index,
+                                  struct error *error);
 /* Removes all segments after a snapshot has been installed (data_directory_install). The log
  * continues at index + 1, and `begun` becomes false again. */
-bool log_store_reset(struct log_store *store, uint64_t index, struct error *error);
+[[nodiscard]] bool log_store_reset(struct log_store *store, uint64_t index, struct error *error);
 
 /* Describes a segment file for verification (file_check.h). */
 struct log_segment_extent {
@@ -137,8 +138,8 @@ char *log_store_segment_path(const struct log_store *store, uint64_t number);
 /* Tries to repair a log after log_store_open has failed with ERROR_DAMAGED. If all damage is in
  * segments that the snapshot covers, removes those segments and sets *trimmed, and the log can be
  * opened. Otherwise *trimmed is false and nothing changes. Returns false if the disk fails. */
-bool log_store_trim_damaged(const struct log_store_options *options, bool *trimmed,
-                            struct error *error);
+[[nodiscard]] bool log_store_trim_damaged(const struct log_store_options *options, bool *trimmed,
+                                          struct error *error);
 /* Stops appending to this segment. The next append starts a new segment. A trim can then remove the
  * sealed segment. */
 void log_store_seal(struct log_store *store, uint64_t segment);

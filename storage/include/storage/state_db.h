@@ -61,7 +61,7 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
 /* Flushes the memtables, so that the next start has little to replay, and frees the database.
  * Returns false if the flush failed. The database is still freed, and the log still has the
  * changes. */
-bool state_db_close(struct state_db *db, struct error *error);
+[[nodiscard]] bool state_db_close(struct state_db *db, struct error *error);
 
 /* Returns the store that the ledger works on. Gets and scans see changes immediately, and
  * state_db_commit commits them. */
@@ -69,12 +69,13 @@ struct ledger_store state_db_store(struct state_db *db);
 /* Commits all changes since the last commit, together with the applied index, which must increase.
  * The changes become durable when they are flushed; until then, the log holds them. May block if
  * flushing or compaction is falling behind (storage/state/throttle.h). */
-bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error);
+[[nodiscard]] bool state_db_commit(struct state_db *db, uint64_t applied_index,
+                                   struct error *error);
 /* Returns false if a flush or a compaction has failed in the background. Nothing is written after
  * that. A failed flush is also reported by the next commit, but this function may be the only one
  * to report a failed compaction. Call it regularly, because it also starts the periodic compaction.
  */
-bool state_db_check(struct state_db *db, struct error *error);
+[[nodiscard]] bool state_db_check(struct state_db *db, struct error *error);
 /* Makes the following reads part of `attempt` (attempt.h). NULL ends that. */
 void state_db_set_attempt(struct state_db *db, struct state_attempt *attempt);
 /* Discards all changes since the last commit. */
@@ -150,8 +151,8 @@ void state_db_view_close(struct state_db_view *view);
  * May be called from any thread, concurrently with anything but state_db_close. It can take
  * seconds.
  */
-bool state_db_checkpoint(struct state_db *db, const char *path, uint64_t *applied_index,
-                         struct error *error);
+[[nodiscard]] bool state_db_checkpoint(struct state_db *db, const char *path,
+                                       uint64_t *applied_index, struct error *error);
 
 /* Wraps the database in the state_store interface. Close it only once, either through the interface
  * or with state_db_close. */

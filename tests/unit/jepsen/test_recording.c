@@ -108,7 +108,7 @@ static int teardown(void **state)
     client_close(fixture->client);
     if (fixture->recorder != NULL) {
         struct error error;
-        recorder_close(fixture->recorder, &error);
+        (void)recorder_close(fixture->recorder, &error);
     }
     handles_close(fixture->handles);
     history_free(fixture->history);

@@ -242,7 +242,7 @@ static void forget_process(struct world_node *node)
         struct pool_work *work = node->pool_jobs[--node->work_count];
         work->done(work);
     }
-    core_close(&node->core, &ignored);
+    (void)core_close(&node->core, &ignored);
     log_queue_clear(node->log);
     log_run_clear(&node->run);
     node->is_up = false;

@@ -94,7 +94,7 @@ static enum replica_apply apply(void *context, struct entry *entry, struct error
         return REPLICA_APPLY_LATER;
     }
     if (fixture->call_back) {
-        replica_tick(fixture->replica, fixture->now_ms, error);
+        (void)replica_tick(fixture->replica, fixture->now_ms, error);
     }
     trace(fixture, 'A');
     assert_int_equal(entry->index, fixture->applied_index + 1);

@@ -50,7 +50,7 @@ bool locations_have_default(const struct locations *locations);
 /* The list_merger of --location: a later entry for the same name wins. */
 void locations_merge(struct buffer *kept, const char *earlier, const char *later);
 /* Validates the syntax of --location and --empty-warehouse. */
-bool locations_check_options(const struct locations *locations, struct error *error);
+[[nodiscard]] bool locations_check_options(const struct locations *locations, struct error *error);
 
 /*
  * Resolves a location name from the file's current row. An unknown name is not an error yet. It
@@ -62,17 +62,17 @@ bool locations_check_options(const struct locations *locations, struct error *er
  * single location, that location is taken as warehouse 1 in two cases: no warehouse in the ledger
  * has a name, or the location is Magento's "default".
  */
-bool locations_find(struct locations *locations, const struct table_file *file, struct bytes name,
-                    uint32_t *warehouse, struct error *error);
+[[nodiscard]] bool locations_find(struct locations *locations, const struct table_file *file,
+                                  struct bytes name, uint32_t *warehouse, struct error *error);
 /* Resolves the name or number in a column of the current row. Without --empty-warehouse or
  * --warehouse, an empty cell gives warehouse 0. */
-bool locations_read(struct locations *locations, const struct table_file *file, size_t column,
-                    uint32_t *warehouse, struct error *error);
+[[nodiscard]] bool locations_read(struct locations *locations, const struct table_file *file,
+                                  size_t column, uint32_t *warehouse, struct error *error);
 /* Like locations_read, for a row whose warehouse defaults to 1. Also records empty cells. If the
  * file has both an empty cell and a row for a warehouse other than 1, the empty cell is probably a
  * mistake, and locations_end_file reports it. */
-bool locations_read_level(struct locations *locations, const struct table_file *file, size_t column,
-                          uint32_t *warehouse, struct error *error);
+[[nodiscard]] bool locations_read_level(struct locations *locations, const struct table_file *file,
+                                        size_t column, uint32_t *warehouse, struct error *error);
 
 /* Remembers the row's warehouse cell for `--empty-warehouse above`. Call this for every row, even a
  * skipped one, because the rows below may take their warehouse from it. */
@@ -84,8 +84,8 @@ void locations_end_file(struct locations *locations, const struct table_file *fi
 
 /* Call this after the last row. If --location was given but no row has a location, warns, or
  * returns false if the rows would go to a warehouse that no option mentions. */
-bool locations_check_used(const struct locations *locations, const struct table_file *file,
-                          struct error *error);
+[[nodiscard]] bool locations_check_used(const struct locations *locations,
+                                        const struct table_file *file, struct error *error);
 
 /* Returns true if the text is a name that --location maps, or the name of a registered
  * warehouse. */

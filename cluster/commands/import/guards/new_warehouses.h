@@ -16,8 +16,8 @@ struct new_warehouses {
 };
 
 /* Gives the name a number above those of all warehouses that are registered or have stock. */
-bool new_warehouses_add(struct new_warehouses *list, struct cli *cli, const char *name,
-                        uint32_t *warehouse, struct error *error);
+[[nodiscard]] bool new_warehouses_add(struct new_warehouses *list, struct cli *cli,
+                                      const char *name, uint32_t *warehouse, struct error *error);
 /* Returns false after reporting a failure. */
 bool new_warehouses_create(const struct new_warehouses *list, struct cli *cli, bool is_dry_run);
 

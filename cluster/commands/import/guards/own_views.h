@@ -8,7 +8,7 @@
 #include "files/table_file.h"
 
 /* Returns false if the header has all typical columns of such a view, and none is ignored. */
-bool own_views_check(const struct table_file *file, const struct column_choices *choices,
-                     struct error *error);
+[[nodiscard]] bool own_views_check(const struct table_file *file,
+                                   const struct column_choices *choices, struct error *error);
 
 #endif

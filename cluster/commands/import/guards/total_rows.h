@@ -54,8 +54,8 @@ struct total_rows {
 };
 
 /* Returns false and sets `error` if the current row's SKU is a label such as "Total". */
-bool total_rows_check_label(struct total_rows *totals, const struct table_file *file,
-                            struct error *error);
+[[nodiscard]] bool total_rows_check_label(struct total_rows *totals, const struct table_file *file,
+                                          struct error *error);
 /* Examines the structure of the current row. */
 void total_rows_add(struct total_rows *totals, const struct table_file *file);
 /* Call this for a row that --skip-rows names, so that the heads of later groups are still found. */

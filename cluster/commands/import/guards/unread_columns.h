@@ -45,8 +45,9 @@ struct unread_columns {
 };
 
 /* Returns false and sets `error` if an unread value in the current row would change the result. */
-bool unread_columns_check(struct unread_columns *unread, const struct table_file *file,
-                          const struct column_choices *choices, struct error *error);
+[[nodiscard]] bool unread_columns_check(struct unread_columns *unread,
+                                        const struct table_file *file,
+                                        const struct column_choices *choices, struct error *error);
 void unread_columns_free(struct unread_columns *unread);
 
 /* The statuses of a lot that must not be sold, as patterns for column_matches. */

@@ -14,7 +14,8 @@
 /* Reads the current row's SKU, and its exported values into reader->exported. Fails for a damaged
  * cell, and for a SKU that a spreadsheet has changed, unless --restore-skus replaces it. A feed
  * sets reader->exported_fault instead. */
-bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, struct error *error);
+[[nodiscard]] bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku,
+                                          struct error *error);
 
 /* Sets row->exported. Call it after the row's other cells are read. */
 void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,

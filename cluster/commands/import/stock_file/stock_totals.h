@@ -6,8 +6,8 @@
 
 /* Handles a row whose stock level already has the row `first`. On failure, `why` is the rest of a
  * sentence that the caller begins with the SKU. */
-bool stock_totals_add(struct stock_reader *reader, struct stock_row *first,
-                      const struct stock_row *duplicate, struct error *why);
+[[nodiscard]] bool stock_totals_add(struct stock_reader *reader, struct stock_row *first,
+                                    const struct stock_row *duplicate, struct error *why);
 /* Applies the rules that need all rows of a stock level. Call it once, after the last row. */
 void stock_totals_finish(struct stock_reader *reader);
 /* Prints what became of the negative rows, if there were any. */

@@ -23,7 +23,8 @@ struct expiry_date {
  *
  * An error message has no subject, as in "is not a valid date". The caller puts `text` in front of
  * it. */
-bool expiry_date_parse(struct bytes text, struct expiry_date *date, struct error *error);
+[[nodiscard]] bool expiry_date_parse(struct bytes text, struct expiry_date *date,
+                                     struct error *error);
 /* Also true for a date that has a time, or that cannot be parsed because it is ambiguous. */
 bool looks_like_date(struct bytes text);
 

@@ -38,8 +38,8 @@ struct address {
 };
 
 /* Parses an address. If it is invalid, returns false with an error that names the invalid part. */
-bool address_parse(const char *text, enum address_use use, struct address *address,
-                   struct error *error);
+[[nodiscard]] bool address_parse(const char *text, enum address_use use, struct address *address,
+                                 struct error *error);
 
 /* Describes a failed lookup of `host`, with advice, as a clause that can end a longer message.
  * is_unknown means that the name does not exist. `why` is the resolver's error message. */

@@ -29,16 +29,18 @@ struct listening {
 
 /* Binds the sockets without listening on them. Resolving the name may block, so call this only at
  * startup. */
-bool listening_bind(struct listening *listening, const char *text, struct error *error);
+[[nodiscard]] bool listening_bind(struct listening *listening, const char *text,
+                                  struct error *error);
 /* Binds the sockets and starts listening. Connections are queued until they are accepted. */
-bool listening_open(struct listening *listening, const char *text, struct error *error);
+[[nodiscard]] bool listening_open(struct listening *listening, const char *text,
+                                  struct error *error);
 void listening_close(struct listening *listening);
 /* Returns true if at least one of the addresses belongs to this machine. Does not bind the
  * requested port. */
-bool listening_check(const char *text, struct error *error);
+[[nodiscard]] bool listening_check(const char *text, struct error *error);
 /* Sets *is_loopback if `text` resolves only to loopback addresses, which other machines cannot
  * reach. Returns false if it cannot be resolved. Binds nothing. */
-bool listening_is_loopback(const char *text, bool *is_loopback, struct error *error);
+[[nodiscard]] bool listening_is_loopback(const char *text, bool *is_loopback, struct error *error);
 /* Returns true if `a` and `b` both have a socket with the same address and port. */
 bool listening_overlap(const struct listening *a, const struct listening *b);
 

@@ -28,11 +28,11 @@ struct time_readings local_time_readings(time_t wall);
 
 /* Fails unless the readings are one certain instant. The error is a predicate, such as "is
  * ambiguous", and suggests how to add an offset to `timestamp`. */
-bool local_time_check(const struct time_readings *readings, const char *timestamp,
-                      struct error *error);
+[[nodiscard]] bool local_time_check(const struct time_readings *readings, const char *timestamp,
+                                    struct error *error);
 
 /* Fails if TZ is set, but is neither a known zone nor a POSIX rule. The error is a predicate. */
-bool local_time_check_zone(struct error *error);
+[[nodiscard]] bool local_time_check_zone(struct error *error);
 
 /* Returns whether libc finds a zone with this name or absolute path. It honors TZDIR. */
 bool local_time_is_zone(const char *name);

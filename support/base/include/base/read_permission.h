@@ -6,6 +6,6 @@
 
 /* Fails if this process lacks the permission to read the file, which TLS libraries report as
  * invalid contents. Other problems are left to the code that loads it. `path` may be NULL. */
-bool check_read_permission(const char *path, struct error *error);
+[[nodiscard]] bool check_read_permission(const char *path, struct error *error);
 
 #endif

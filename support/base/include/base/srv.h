@@ -31,11 +31,12 @@ bool srv_is_named(const char *endpoints);
 /* Resolves an SRV name, blocking for up to a few seconds. Fails with ERROR_ARGUMENT if `endpoints`
  * has neither of the forms above. Also fails if no server responds, or if the response lists no
  * node. */
-bool srv_look_up(const char *endpoints, struct srv_endpoints *found, struct error *error);
+[[nodiscard]] bool srv_look_up(const char *endpoints, struct srv_endpoints *found,
+                               struct error *error);
 
 /* Parses a DNS response. If use_ip_addresses is set, replaces host names by the addresses in the
  * response. Returns false if the response is malformed or lists no node. */
-bool srv_read_answer(struct bytes answer, bool use_ip_addresses, struct srv_endpoints *found,
-                     struct error *error);
+[[nodiscard]] bool srv_read_answer(struct bytes answer, bool use_ip_addresses,
+                                   struct srv_endpoints *found, struct error *error);
 
 #endif

@@ -47,7 +47,8 @@ struct audit_event {
     const char *new_value;
 };
 
-bool audit_log_open(struct audit_log *log, const char *path, uint64_t node_id, struct error *error);
+[[nodiscard]] bool audit_log_open(struct audit_log *log, const char *path, uint64_t node_id,
+                                  struct error *error);
 void audit_log_close(struct audit_log *log);
 
 void audit_log_refusal(struct audit_log *log, const struct audit_event *event);

@@ -32,8 +32,8 @@ enum config_outcome { CONFIG_LINE, CONFIG_END, CONFIG_FAILED };
 
 /* Reads the file. `program` is the name of the calling program. `program` and `path` must outlive
  * the struct. After a failure, there is nothing to close. */
-bool config_file_open(struct config_file *file, const char *path, const char *program,
-                      struct error *error);
+[[nodiscard]] bool config_file_open(struct config_file *file, const char *path, const char *program,
+                                    struct error *error);
 /* Returns the next setting. *value is the whole rest of the line after the equals sign, including
  * any quotes and comment. */
 enum config_outcome config_file_next(struct config_file *file, const char **name, char **value,

@@ -18,9 +18,10 @@ char *host_names_of(const char *configured, const char *client_address, const ch
  * refuse such a name in `configured`, which host_names_of has validated. Call them unless the
  * operator has decided on access control.
  */
-bool host_names_check_start(const char *configured, const char *client_address,
-                            const char *advertised, struct error *error);
+[[nodiscard]] bool host_names_check_start(const char *configured, const char *client_address,
+                                          const char *advertised, struct error *error);
 /* `accepted` is the running server's list. */
-bool host_names_check_reload(const char *configured, const char *accepted, struct error *error);
+[[nodiscard]] bool host_names_check_reload(const char *configured, const char *accepted,
+                                           struct error *error);
 
 #endif

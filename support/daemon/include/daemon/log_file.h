@@ -17,9 +17,9 @@
 /* Starts appending to this file, and creates it if necessary. NULL stops logging to a file. Calling
  * it again with the same path reopens the file, as logrotate requires. If the file cannot be
  * opened, returns false and keeps the current one. */
-bool log_file_open(const char *path, struct error *error);
+[[nodiscard]] bool log_file_open(const char *path, struct error *error);
 /* Checks that the file could be opened, without creating it. */
-bool log_file_check(const char *path, struct error *error);
+[[nodiscard]] bool log_file_check(const char *path, struct error *error);
 
 /* Queues a line from log.c. Returns false if no log file is open. */
 bool log_file_enqueue(const char *line, size_t len);

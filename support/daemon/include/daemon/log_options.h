@@ -6,8 +6,9 @@
 #include "daemon/option_sources.h"
 
 /* Parses the two options. The caller frees *file, which is NULL for stderr. */
-bool log_options_parse(struct raw_options *raw_options, int level_option, int file_option,
-                       enum log_level *level, char **file, struct error *error);
+[[nodiscard]] bool log_options_parse(struct raw_options *raw_options, int level_option,
+                                     int file_option, enum log_level *level, char **file,
+                                     struct error *error);
 
 /* Rows for a server's option table. */
 #define LOG_LEVEL_OPTION_ROW                                                                       \

@@ -47,8 +47,8 @@ struct option_list {
 int option_find(const struct option_list *list, const char *name, size_t len);
 
 /* Parses a number and checks it against the row's range. The error has the form "'x' is ...". */
-bool option_number(const struct option_row *row, const char *text, uint64_t *number,
-                   struct error *why);
+[[nodiscard]] bool option_number(const struct option_row *row, const char *text, uint64_t *number,
+                                 struct error *why);
 
 /* Formats a number for display, such as 64MiB or 300. */
 void option_print_number(const struct option_row *row, uint64_t number, char *out, size_t size);

@@ -8,8 +8,9 @@
 
 /* Parses the two options. If a collector is configured, *to gets its address, which the caller
  * frees. Otherwise *to is left unchanged. */
-bool trace_options_parse(struct raw_options *raw_options, int to_option, int sample_option,
-                         char **to, double *sample, struct error *error);
+[[nodiscard]] bool trace_options_parse(struct raw_options *raw_options, int to_option,
+                                       int sample_option, char **to, double *sample,
+                                       struct error *error);
 
 /* Rows for a server's option table. */
 #define TRACE_TO_OPTION_ROW                                                                        \

@@ -20,8 +20,8 @@ struct watched_file {
 
 /* Reads the file into `text`. Call it at startup. Fails if the file is unreadable or has more than
  * `max_bytes` bytes. */
-bool watched_file_read(struct watched_file *file, size_t max_bytes, struct buffer *text,
-                       struct error *error);
+[[nodiscard]] bool watched_file_read(struct watched_file *file, size_t max_bytes,
+                                     struct buffer *text, struct error *error);
 
 enum watched_file_status {
     WATCHED_FILE_UNCHANGED,

@@ -11,7 +11,7 @@
 struct tls_session;
 
 /* Validates a list that an operator wrote. */
-bool tls_hosts_check(const char *list, struct error *error);
+[[nodiscard]] bool tls_hosts_check(const char *list, struct error *error);
 
 /* Returns true if the peer presented a node certificate (tls_session_is_node) that is valid for a
  * host in the list. Repeated calls are cheap while the host that matched stays in the list. */

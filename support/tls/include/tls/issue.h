@@ -43,7 +43,8 @@ struct tls_certificate_spec {
 /* Creates a key and a certificate that is signed by `authority`. Stores both in `made`. To create a
  * self-signed CA (TLS_AUTHORITY), pass NULL as `authority`. Fails if a name is invalid, or if
  * `authority` is not a usable CA. */
-bool tls_issue(const struct tls_certificate_spec *spec, const struct tls_pair *authority,
-               struct tls_pair *made, struct error *error);
+[[nodiscard]] bool tls_issue(const struct tls_certificate_spec *spec,
+                             const struct tls_pair *authority, struct tls_pair *made,
+                             struct error *error);
 
 #endif

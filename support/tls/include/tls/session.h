@@ -32,13 +32,14 @@ void tls_session_free(struct tls_session *session); /* NULL is allowed */
 
 /* Consumes all of `input`, and appends any decrypted data to `plain`. A close_notify from the peer
  * is not reported, because the caller will see the socket close. */
-bool tls_session_receive(struct tls_session *session, struct bytes input, struct buffer *plain,
-                         struct buffer *out, struct error *error);
+[[nodiscard]] bool tls_session_receive(struct tls_session *session, struct bytes input,
+                                       struct buffer *plain, struct buffer *out,
+                                       struct error *error);
 /* Returns true once the handshake is complete, so that data can be sent and received. */
 bool tls_session_is_open(const struct tls_session *session);
 /* Encrypts `plain` and appends it to `out`. The session must be open. */
-bool tls_session_send(struct tls_session *session, struct bytes plain, struct buffer *out,
-                      struct error *error);
+[[nodiscard]] bool tls_session_send(struct tls_session *session, struct bytes plain,
+                                    struct buffer *out, struct error *error);
 /* Appends a close_notify alert, after which nothing more may be sent. Appends nothing if the
  * session has failed or is not open. */
 void tls_session_end(struct tls_session *session, struct buffer *out);

@@ -309,8 +309,8 @@ static void rubbish_is_read_or_refused(void **state)
             struct bytes sku;
             int64_t quantity;
             if (outcome == TABLE_FILE_ROW) {
-                table_file_id(file, 0, &sku, &error);
-                table_file_number(file, 1, 0, 9, &quantity, &error);
+                (void)table_file_id(file, 0, &sku, &error);
+                (void)table_file_number(file, 1, 0, 9, &quantity, &error);
             }
         }
         assert_true(outcome == TABLE_FILE_END || strncmp(error.text, "rubbish: ", 9) == 0);

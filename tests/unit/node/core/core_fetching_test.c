@@ -546,8 +546,8 @@ static void who_catches_up_by_itself_drops_what_it_fetched(void **state)
     struct error error;
     world_write(world, 20);
     if (world_leader(world) != 1) {
-        core_transfer_leadership(&world->nodes[world_leader(world)].core, 1, &accepted, &why,
-                                 &error);
+        (void)core_transfer_leadership(&world->nodes[world_leader(world)].core, 1, &accepted, &why,
+                                       &error);
         WORLD_UNTIL(world, 2000, world_leader(world) == 1);
     }
     WORLD_UNTIL(world, 1000, world_has_caught_up(world, 3));

@@ -138,7 +138,7 @@ static void stage_free(struct stage *stage)
 {
     struct error error;
     log_queue_clear(&stage->queue);
-    core_close(&stage->core, &error);
+    (void)core_close(&stage->core, &error);
     sim_state_free(stage->state);
     sim_disk_free(stage->disk);
     free(stage);

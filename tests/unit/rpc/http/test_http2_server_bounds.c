@@ -345,7 +345,7 @@ static void random_bytes_never_crash(void **state)
         bool fine = server_session_receive(fixture->session, buffer_bytes(&wire), &error);
         buffer_clear(&wire);
         if (fine) {
-            server_session_gather(fixture->session, &wire, SIZE_MAX, &error);
+            (void)server_session_gather(fixture->session, &wire, SIZE_MAX, &error);
         }
         buffer_free(&wire);
         fixture_close(fixture);

@@ -173,7 +173,7 @@ static void test_flipped_block(void **state)
             store.ops->get(store.store, LEDGER_KIND_STOCK, BYTES_LITERAL("0"), &value, &get_error),
             STORE_ERROR);
         struct error ignored;
-        state_db_close(db, &ignored);
+        (void)state_db_close(db, &ignored);
     }
     assert_non_null(strstr(error.text, "Corruption"));
     assert_non_null(strstr(error.text, directory));
