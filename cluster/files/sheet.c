@@ -19,9 +19,9 @@ static void write_line(struct sheet *sheet)
  * separator, or if it has leading or trailing spaces. */
 static void append_field(struct buffer *line, struct bytes text)
 {
-    static const bool needs_quotes[UINT8_MAX + 1] = {
-        [','] = true,  [';'] = true,  ['"'] = true, ['\r'] = true,
-        ['\n'] = true, ['\t'] = true, ['|'] = true};
+    static const bool needs_quotes[UINT8_MAX + 1] = {[','] = true,  [';'] = true,  ['"'] = true,
+                                                     ['\r'] = true, ['\n'] = true, ['\t'] = true,
+                                                     ['|'] = true};
     bool is_plain = bytes_trim(text).len == text.len;
     for (size_t i = 0; i < text.len; i++) {
         is_plain &= !needs_quotes[text.data[i]];

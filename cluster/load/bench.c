@@ -342,7 +342,7 @@ static uint64_t send_due_calls(struct bench *bench)
 static bool set_stock_batch(struct bench *bench, size_t first, size_t count)
 {
     hf_command *commands = memory_zalloc(count * sizeof *commands);
-    char(*skus)[SKU_BYTES] = memory_alloc(count * sizeof *skus);
+    char (*skus)[SKU_BYTES] = memory_alloc(count * sizeof *skus);
     for (size_t i = 0; i < count; i++) {
         format_sku(skus[i], first + i);
         commands[i].kind = HF_SET_STOCK;

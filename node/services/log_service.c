@@ -158,7 +158,7 @@ static void reply(struct log_read *read)
     struct ancestor_messages ancestors;
     Holdfast__V1__Registration *nodes = memory_alloc(applier->node_count * sizeof *nodes);
     /* An array with one text buffer for each node. */
-    char(*incarnations)[CLUSTER_ID_TEXT_BYTES] =
+    char (*incarnations)[CLUSTER_ID_TEXT_BYTES] =
         memory_alloc(applier->node_count * sizeof *incarnations);
     Holdfast__V1__ReadLogResponse response = HOLDFAST__V1__READ_LOG_RESPONSE__INIT;
     response.cluster_id = (char *)(uintptr_t)read->service->guard->cluster;

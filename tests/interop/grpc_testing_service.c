@@ -190,7 +190,10 @@ static void on_duplex(void *context, struct rpc_call *call, struct bytes message
 
 struct service_table grpc_testing_service(void)
 {
-#define METHOD(name, function, ...) {"/grpc.testing.TestService/" name, function, __VA_ARGS__}
+#define METHOD(name, function, ...)                                                                \
+    {                                                                                              \
+        "/grpc.testing.TestService/" name, function, __VA_ARGS__                                   \
+    }
     static const struct rpc_method methods[] = {
         METHOD("EmptyCall", on_empty, .reads = true),
         METHOD("UnaryCall", on_unary, .reads = true),

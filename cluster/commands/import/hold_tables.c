@@ -26,8 +26,8 @@ static const struct table_column our_columns[] = {
                     SHOP_COLUMN("order_sn", "order_no")},
     ORDER_DETAILS,
     [HOLD_LINE + LINE_SKU] = OUR_SKU,
-    [HOLD_LINE +
-        LINE_QUANTITY] = {.name = "quantity", .also = COLUMN_NAMES("qty", "reserved", "held")},
+    [HOLD_LINE + LINE_QUANTITY] = {.name = "quantity",
+                                   .also = COLUMN_NAMES("qty", "reserved", "held")},
     [HOLD_LINE + LINE_WAREHOUSE] = SHOP_WAREHOUSE,
     [HOLD_LINE + LINE_BACKORDERED] = {.name = "backordered", .optional = true},
     {.name = NULL},
@@ -111,10 +111,7 @@ static const struct table_column chinese_columns[] = {
 };
 
 #define HOLDS(its_columns)                                                                         \
-    &(const struct table_layout)                                                                   \
-    {                                                                                              \
-        .name = "open holds", .columns = (its_columns), .kind = FILE_HOLDS                         \
-    }
+    &(const struct table_layout){.name = "open holds", .columns = (its_columns), .kind = FILE_HOLDS}
 #define HOLD_LAYOUTS                                                                               \
     HOLDS(our_columns), HOLDS(reservation_columns), HOLDS(order_columns), HOLDS(chinese_columns),  \
         &export_layout

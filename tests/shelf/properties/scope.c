@@ -35,7 +35,7 @@ static size_t scope_of(const struct shop *shop, const struct shelf *shelf)
 static struct caller *new_caller(const struct plan *plan, size_t scope, bool has_stock_role,
                                  uint32_t channel)
 {
-    struct bytes prefix = bytes_of(&"AB"[scope], plan -> works_by_prefix ? 1 : 0);
+    struct bytes prefix = bytes_of(&"AB"[scope], plan->works_by_prefix ? 1 : 0);
     uint32_t warehouse = plan->works_by_prefix ? 0 : (uint32_t)scope + 1;
     struct caller *caller = caller_new(BYTES_LITERAL("staff"));
     caller_grant_in_channel(caller, NEED_RECORD, prefix, warehouse, channel_name(channel));

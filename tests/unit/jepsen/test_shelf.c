@@ -59,8 +59,8 @@ static void test_refusals(void **state)
 static void test_orders_and_returns(void **state)
 {
     (void)state;
-#define PAID        TEN DONE("reserve", 2, ":order 'o', :lines [['A' 3]]") DONE("confirm", 3, ":order 'o'")
-#define SOLD        PAID DONE("deduct", 4, ":order 'o', :at-ms 200")
+#define PAID TEN DONE("reserve", 2, ":order 'o', :lines [['A' 3]]") DONE("confirm", 3, ":order 'o'")
+#define SOLD PAID DONE("deduct", 4, ":order 'o', :at-ms 200")
 #define BACK(words) SOLD DONE("return-order", 5, ":order 'o', :lines [['A' 1]], :at-ms 300, " words)
     valid(PAID A(3, ":on-hand 10, :confirmed 3"));
     invalid("has 0 confirmed", PAID A(3, ":on-hand 10"));

@@ -126,8 +126,8 @@ static uint32_t leader_side(const struct testbed *during)
 
 static void the_opening_leaves_the_leader_in_the_largest_minority(void **state)
 {
-    static const uint32_t sides[MAX_NODES + 1] = {
-        [2] = 1, [3] = 1, [4] = 1, [5] = 2, [6] = 2, [7] = 3};
+    static const uint32_t sides[MAX_NODES + 1] = {[2] = 1, [3] = 1, [4] = 1,
+                                                  [5] = 2, [6] = 2, [7] = 3};
     (void)state;
     for (uint32_t nodes = 2; nodes <= MAX_NODES; nodes++) {
         for (uint32_t seed = 0; seed < SEEDS; seed++) {

@@ -25,7 +25,7 @@ static enum options_outcome run(struct node_options *options, struct error *erro
 }
 
 #define RUN(options, error, ...) run((options), (error), (const char *const[]){__VA_ARGS__, NULL})
-#define GOOD                     "--id", "2", "--data", "/d", "--initial-cluster", "1=127.0.0.1:1,2=[::1]:2,3=host-3:3"
+#define GOOD "--id", "2", "--data", "/d", "--initial-cluster", "1=127.0.0.1:1,2=[::1]:2,3=host-3:3"
 
 static void test_defaults(void **state)
 {

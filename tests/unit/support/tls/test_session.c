@@ -174,8 +174,7 @@ static void what_is_wrong_is_said_in_words(void **state)
     (void)state;
     static const struct {
         const char *server;
-        const char *
-            requires;
+        const char *requires;
         const char *client;
         const char *host;
         const char *client_says;

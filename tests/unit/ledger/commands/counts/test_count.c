@@ -344,7 +344,7 @@ static void run_lines(struct fixture *fixture, struct ledger_command command, in
                       int64_t quantity)
 {
     struct ledger_line *lines = memory_zalloc((size_t)count * sizeof *lines);
-    char(*room)[16] = memory_alloc((size_t)count * sizeof *room);
+    char (*room)[16] = memory_alloc((size_t)count * sizeof *room);
     for (int i = 0; i < count; i++) {
         lines[i] = (struct ledger_line){sku_of(room[i], from + i), 0, quantity};
     }
