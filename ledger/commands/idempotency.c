@@ -14,9 +14,9 @@
  * A request with a known id and the same fields gets the stored verdict. With different fields it
  * gets IDEMPOTENCY_MISMATCH. Fields are decoded and normalized before they are hashed, so a retry
  * may use another protocol. The actor, remark and metadata are not hashed. Nor is
- * expected_last_index, which a restarted client would read anew. From ledger version 4 on,
- * different fields make a new request if the two senders are different authenticated users
- * (shared_ids.h).
+ * expected_last_index, which a restarted client would read anew, or `reactivate` and `reuse_id`,
+ * which nodes drop below ledger version 8. From ledger version 4 on, different fields make a new
+ * request if the two senders are different authenticated users (shared_ids.h).
  *
  * Invariant: once a refusal has been reported to the caller, no attempt of that request changes
  * anything. Either the refused attempt was resent and its refusal is stored, or it was the only
@@ -126,6 +126,10 @@ static const ledger_field_set HASHED_ALWAYS =
     LEDGER_FIELD_SET(final) | LEDGER_FIELD_SET(reacquire) | LEDGER_FIELD_SET(mode) |
     LEDGER_FIELD_SET(lines);
 
+static const ledger_field_set HASHED_NEVER =
+    LEDGER_FIELD_SET(metadata) | LEDGER_FIELD_SET(expected_last_index) |
+    LEDGER_FIELD_SET(reactivate) | LEDGER_FIELD_SET(reuse_id);
+
 /* Writes a checksum of the lines that name no warehouse. The checksum distinguishes them from lines
  * that name warehouse 1, which look the same after normalization. The difference matters if the
  * command has `sources` or a pool of warehouses, because the ledger then chooses each missing
@@ -173,7 +177,7 @@ static struct hash128 hash_command_fields(struct ledger *ledger,
     ledger_command_write_fields(
         fields, command,
         ledger_command_later_fields(command) &
-            ~(HASHED_ALWAYS | LEDGER_FIELD_SET(metadata) | LEDGER_FIELD_SET(expected_last_index)));
+            ~(HASHED_ALWAYS | HASHED_NEVER));
     if (ledger_command_has_sources(command)) {
         write_no_warehouse_checksum(fields, command);
     }

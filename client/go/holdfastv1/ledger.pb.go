@@ -96,7 +96,7 @@ const (
 	Verdict_LOT_NOT_FOUND        Verdict = 32
 	Verdict_LOT_BLOCKED          Verdict = 33 // recalled, expired, or past the minimum shelf life
 	Verdict_LOT_REQUIRED         Verdict = 34 // the stock level has the policy lots_required
-	Verdict_LOT_CONFLICT         Verdict = 35 // the lots do not fit the lines, or a lot exists with another date
+	Verdict_LOT_CONFLICT         Verdict = 35 // the lots do not fit the lines, a lot exists with another date, or a new name looks mistyped
 )
 
 // Enum value maps for Verdict.
@@ -889,7 +889,7 @@ const (
 	HistoryRow_REJECTED       HistoryRow_Op = 25 // a pending adjustment was rejected
 	HistoryRow_POLICY         HistoryRow_Op = 26 // the safety stock, low-stock threshold or backorder limit changed
 	HistoryRow_RETIRE         HistoryRow_Op = 27
-	HistoryRow_REVIVE         HistoryRow_Op = 28 // SetStock restored a retired SKU
+	HistoryRow_REVIVE         HistoryRow_Op = 28 // SetStock reactivated a retired stock level
 	HistoryRow_CREATE         HistoryRow_Op = 29 // a transfer or a return created the stock level; no units have arrived yet
 	HistoryRow_EXPIRING       HistoryRow_Op = 30 // Watch only: a hold expires soon
 	// Watch only: `available` fell to 0, or rose from 0. Follows the change that caused it, with its log_index and sub.
@@ -2235,8 +2235,8 @@ type SetStockRequest struct {
 	AsOf            *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=as_of,json=asOf,proto3" json:"as_of,omitempty"`
 	NetOfConfirmed  bool                   `protobuf:"varint,21,opt,name=net_of_confirmed,json=netOfConfirmed,proto3" json:"net_of_confirmed,omitempty"`    // on_hand leaves out the units of confirmed orders
 	NetOfUnsellable bool                   `protobuf:"varint,22,opt,name=net_of_unsellable,json=netOfUnsellable,proto3" json:"net_of_unsellable,omitempty"` // on_hand leaves out damaged, inspection and blocked units
-	// Groups commands for UndoImport. Together with as_of it makes this a feed row, which does not revive a retired SKU,
-	// and supersedes only older feed rows if it makes no correction. Use a new id for each import.
+	// Groups commands for UndoImport. Together with as_of it makes this a feed row, which supersedes only older feed rows
+	// if it makes no correction. Use a new id for each import.
 	ImportId string `protobuf:"bytes,23,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"`
 	// With net_of_confirmed: the sender knew only the orders that were confirmed by this time. Default: as_of.
 	OrdersUntil      *timestamppb.Timestamp `protobuf:"bytes,24,opt,name=orders_until,json=ordersUntil,proto3" json:"orders_until,omitempty"`
@@ -2262,6 +2262,10 @@ type SetStockRequest struct {
 	//
 	//	*SetStockRequest_ExpectedLastIndex
 	ExpectedIndex isSetStockRequest_ExpectedIndex `protobuf_oneof:"expected_index"`
+	// Put a retired stock level on sale again, or create an active one for a SKU that is retired everywhere. Otherwise
+	// the quantity is stored, and stays off sale. Retries are not compared by it. Ignored below ledger version 8, where
+	// every SetStock but a feed row reactivates.
+	Reactivate    bool `protobuf:"varint,45,opt,name=reactivate,proto3" json:"reactivate,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2498,6 +2502,13 @@ func (x *SetStockRequest) GetExpectedLastIndex() uint64 {
 		}
 	}
 	return 0
+}
+
+func (x *SetStockRequest) GetReactivate() bool {
+	if x != nil {
+		return x.Reactivate
+	}
+	return false
 }
 
 type isSetStockRequest_Expected interface {
@@ -4487,7 +4498,7 @@ func (x *RemovePoolRequest) GetResent() bool {
 
 type ShipTransferRequest struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
-	TransferId  string                 `protobuf:"bytes,1,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"` // reusable once nothing is in transit
+	TransferId  string                 `protobuf:"bytes,1,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"` // reusable once nothing is in transit, but see reuse_id
 	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`                             // with source warehouses, unless from_outside
 	ToWarehouse uint32                 `protobuf:"varint,3,opt,name=to_warehouse,json=toWarehouse,proto3" json:"to_warehouse,omitempty"`
 	FromOutside bool                   `protobuf:"varint,4,opt,name=from_outside,json=fromOutside,proto3" json:"from_outside,omitempty"` // an external delivery; no stock is decreased
@@ -4502,7 +4513,11 @@ type ShipTransferRequest struct {
 	OccurredAt  *timestamppb.Timestamp `protobuf:"bytes,20,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"` // as in AdjustStockRequest
 	Force       bool                   `protobuf:"varint,21,opt,name=force,proto3" json:"force,omitempty"`                            // as in AdjustStockRequest
 	// Move units that are in this condition, and keep the condition. Default: SELLABLE.
-	FromCondition Condition   `protobuf:"varint,22,opt,name=from_condition,json=fromCondition,proto3,enum=holdfast.v1.Condition" json:"from_condition,omitempty"`
+	FromCondition Condition `protobuf:"varint,22,opt,name=from_condition,json=fromCondition,proto3,enum=holdfast.v1.Condition" json:"from_condition,omitempty"`
+	// With from_outside: this is a further installment. Otherwise the id of a delivery from outside that the same
+	// warehouse has received gets ALREADY_EXISTS for 90 days. Retries are not compared by it. Ignored below ledger
+	// version 8, which accepts such an id.
+	ReuseId       bool        `protobuf:"varint,23,opt,name=reuse_id,json=reuseId,proto3" json:"reuse_id,omitempty"`
 	Metadata      string      `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"` // as in SetStockRequest
 	Lots          []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`         // as in TransferRequest; excludes from_outside
 	unknownFields protoimpl.UnknownFields
@@ -4642,6 +4657,13 @@ func (x *ShipTransferRequest) GetFromCondition() Condition {
 		return x.FromCondition
 	}
 	return Condition_CONDITION_UNSPECIFIED
+}
+
+func (x *ShipTransferRequest) GetReuseId() bool {
+	if x != nil {
+		return x.ReuseId
+	}
+	return false
 }
 
 func (x *ShipTransferRequest) GetMetadata() string {
@@ -18997,7 +19019,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\rremoved_marks\x18\x19 \x01(\x03R\fremovedMarks\x12)\n" +
 	"\x04lots\x18\x1a \x03(\v2\x15.holdfast.v1.LotUnitsR\x04lots\x12!\n" +
 	"\fended_limits\x18\x1b \x03(\tR\vendedLimits\x12\x18\n" +
-	"\arevived\x18\x1c \x01(\bR\arevived\"\x98\a\n" +
+	"\arevived\x18\x1c \x01(\bR\arevived\"\xb8\a\n" +
 	"\x0fSetStockRequest\x12\x10\n" +
 	"\x03sku\x18\x01 \x01(\tR\x03sku\x12\x1c\n" +
 	"\twarehouse\x18\x02 \x01(\rR\twarehouse\x12\x17\n" +
@@ -19025,7 +19047,10 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\bmetadata\x18( \x01(\tR\bmetadata\x12)\n" +
 	"\x04lots\x18) \x03(\v2\x15.holdfast.v1.NamedLotR\x04lots\x12\x15\n" +
 	"\x06by_lot\x18* \x01(\bR\x05byLot\x120\n" +
-	"\x13expected_last_index\x18, \x01(\x04H\x03R\x11expectedLastIndexB\n" +
+	"\x13expected_last_index\x18, \x01(\x04H\x03R\x11expectedLastIndex\x12\x1e\n" +
+	"\n" +
+	"reactivate\x18- \x01(\bR\n" +
+	"reactivateB\n" +
 	"\n" +
 	"\bexpectedB\x10\n" +
 	"\x0estated_damagedB\x13\n" +
@@ -19231,7 +19256,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\x06reason\x18\x0e \x01(\tR\x06reason\x12\x16\n" +
 	"\x06remark\x18\x0f \x01(\tR\x06remark\x12\x19\n" +
 	"\btrace_id\x18\x10 \x01(\tR\atraceId\x12\x16\n" +
-	"\x06resent\x18\x11 \x01(\bR\x06resent\"\x92\x05\n" +
+	"\x06resent\x18\x11 \x01(\bR\x06resent\"\xad\x05\n" +
 	"\x13ShipTransferRequest\x12\x1f\n" +
 	"\vtransfer_id\x18\x01 \x01(\tR\n" +
 	"transferId\x12'\n" +
@@ -19251,7 +19276,8 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\voccurred_at\x18\x14 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12\x14\n" +
 	"\x05force\x18\x15 \x01(\bR\x05force\x12=\n" +
-	"\x0efrom_condition\x18\x16 \x01(\x0e2\x16.holdfast.v1.ConditionR\rfromCondition\x12\x1a\n" +
+	"\x0efrom_condition\x18\x16 \x01(\x0e2\x16.holdfast.v1.ConditionR\rfromCondition\x12\x19\n" +
+	"\breuse_id\x18\x17 \x01(\bR\areuseId\x12\x1a\n" +
 	"\bmetadata\x18( \x01(\tR\bmetadata\x12)\n" +
 	"\x04lots\x18) \x03(\v2\x15.holdfast.v1.NamedLotR\x04lots\"\xc2\x04\n" +
 	"\x16ReceiveTransferRequest\x12\x1f\n" +

@@ -146,7 +146,8 @@ type LedgerClient interface {
 	CompleteImport(ctx context.Context, in *CompleteImportRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id.
 	SetPolicy(ctx context.Context, in *SetPolicyRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id.
+	// Retires a SKU in a warehouse. It is not sold or listed until SetStock reactivates it. If the SKU is retired in all
+	// its warehouses, new stock levels are retired too. Requires request_id.
 	RetireSku(ctx context.Context, in *RetireSkuRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Sets the name or barcode of a SKU. Requires request_id.
 	PutItem(ctx context.Context, in *PutItemRequest, opts ...grpc.CallOption) (*CommandResult, error)
@@ -206,9 +207,8 @@ type LedgerClient interface {
 	Release(ctx context.Context, in *ReleaseRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Sells all lines of a new order, or none, without a hold. Idempotent by order id.
 	DeductNow(ctx context.Context, in *DeductNowRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order that
-	// has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. An order that a Deduct has closed
-	// is returned in full. Requires request_id.
+	// Cancels an order. Held units are released and sold units returned. A confirmed order that has shipped units gets
+	// ORDER_CONFLICT until they are returned; at ledger version 7, only if no Deduct has closed it. Requires request_id.
 	Cancel(ctx context.Context, in *CancelRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Extends a hold. Requires request_id.
 	Extend(ctx context.Context, in *ExtendRequest, opts ...grpc.CallOption) (*CommandResult, error)
@@ -1051,7 +1051,8 @@ type LedgerServer interface {
 	CompleteImport(context.Context, *CompleteImportRequest) (*CommandResult, error)
 	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id.
 	SetPolicy(context.Context, *SetPolicyRequest) (*CommandResult, error)
-	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id.
+	// Retires a SKU in a warehouse. It is not sold or listed until SetStock reactivates it. If the SKU is retired in all
+	// its warehouses, new stock levels are retired too. Requires request_id.
 	RetireSku(context.Context, *RetireSkuRequest) (*CommandResult, error)
 	// Sets the name or barcode of a SKU. Requires request_id.
 	PutItem(context.Context, *PutItemRequest) (*CommandResult, error)
@@ -1111,9 +1112,8 @@ type LedgerServer interface {
 	Release(context.Context, *ReleaseRequest) (*CommandResult, error)
 	// Sells all lines of a new order, or none, without a hold. Idempotent by order id.
 	DeductNow(context.Context, *DeductNowRequest) (*CommandResult, error)
-	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order that
-	// has shipped only in part gets ORDER_CONFLICT, even after the Release of its rest. An order that a Deduct has closed
-	// is returned in full. Requires request_id.
+	// Cancels an order. Held units are released and sold units returned. A confirmed order that has shipped units gets
+	// ORDER_CONFLICT until they are returned; at ledger version 7, only if no Deduct has closed it. Requires request_id.
 	Cancel(context.Context, *CancelRequest) (*CommandResult, error)
 	// Extends a hold. Requires request_id.
 	Extend(context.Context, *ExtendRequest) (*CommandResult, error)

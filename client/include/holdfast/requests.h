@@ -337,8 +337,8 @@ typedef struct hf_request {
     bool net_of_confirmed; /* SetStock: on_hand leaves out the units of confirmed orders */
     bool net_of_unsellable; /* SetStock: on_hand leaves out damaged, inspection and blocked units */
     /* SetStock, UndoImport, CompleteImport, SetPolicy: Groups commands for UndoImport. Together
-     * with as_of it makes this a feed row, which does not revive a retired SKU, and supersedes
-     * only older feed rows if it makes no correction. Use a new id for each import. */
+     * with as_of it makes this a feed row, which supersedes only older feed rows if it makes no
+     * correction. Use a new id for each import. */
     const char *import_id;
     /* AdjustStock, MarkStock, Transfer, ShipTransfer, ReceiveTransfer, CancelTransfer, Deduct,
      * Release, DeductNow, Cancel, ReturnOrder: When the units came or left. Default: now. If the
@@ -427,6 +427,16 @@ typedef struct hf_request {
      * commands of one log entry share their index. Retries are not compared by it. Requires
      * ledger version 7. */
     uint64_t expected_last_index;
+    /* SetStock: Put a retired stock level on sale again, or create an active one for a SKU that
+     * is retired everywhere. Otherwise the quantity is stored, and stays off sale. Retries are
+     * not compared by it. Ignored below ledger version 8, where every SetStock but a feed row
+     * reactivates. */
+    bool reactivate;
+    /* ShipTransfer: With from_outside: this is a further installment. Otherwise the id of a
+     * delivery from outside that the same warehouse has received gets ALREADY_EXISTS for 90
+     * days. Retries are not compared by it. Ignored below ledger version 8, which accepts such
+     * an id. */
+    bool reuse_id;
     /* End of generated code */
     /* clang-format on */
 } hf_request;

@@ -217,7 +217,7 @@ enum ledger_identity {
     BY_ORDER_UNLESS_SET,
 };
 
-#define LEDGER_ROW_VERSIONS 5
+#define LEDGER_ROW_VERSIONS 6
 struct ledger_command_row {
     const char *name; /* such as "set_stock"; NULL for an unused number */
     enum ledger_identity identity;

@@ -14,7 +14,7 @@
 /* The newest ledger version that this program supports, and the version of a new ledger. The
  * version defines the meaning of commands. Only a command in the log raises it, once every node
  * supports the new version. */
-#define LEDGER_VERSION       7
+#define LEDGER_VERSION       8
 #define LEDGER_VERSION_FIRST 1
 
 /* The ledger version that added observations, stock conditions and `available` in history rows. */
@@ -36,6 +36,9 @@
 /* From this version on, nodes refuse a ReturnOrder with neither lines nor `all`, and a Deduct with
  * `final` and no lines. */
 #define LEDGER_VERSION_EXPLICIT_LINES 7
+/* Below this version, nodes drop `reactivate` and `reuse_id` instead of refusing them, because the
+ * rules that they override do not exist yet. */
+#define LEDGER_VERSION_OVERRIDES 8
 /* The first versions in which a user may have these grants. */
 #define LEDGER_VERSION_BACKUP_ROLE       4
 #define LEDGER_VERSION_RECORD_ROLE       5
@@ -165,6 +168,17 @@ enum ledger_feature {
     /* History rows did not store shortfalls. An observation or undo that changed only the shortfall
      * wrote no row. */
     FEATURE_SIGNED_HISTORY = 7,
+
+    /* Cancel restocked the shipped units of a confirmed order that a Deduct had closed. */
+    FEATURE_CANCEL_KEEPS_SALES = 8,
+    /* Every SetStock but a feed row reactivated a retired stock level. If a SKU was retired
+     * everywhere, only a return or an internal transfer created a retired stock level
+     * (commands/stock/legacy_retirement.c). */
+    FEATURE_EXPLICIT_REACTIVATION = LEDGER_VERSION_OVERRIDES,
+    /* A supplier's delivery could reuse the id of one that had been received. */
+    FEATURE_UNIQUE_DELIVERIES = LEDGER_VERSION_OVERRIDES,
+    /* A new lot could differ from a recalled one only in separators. */
+    FEATURE_RECALLED_SPELLINGS = 8,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)
