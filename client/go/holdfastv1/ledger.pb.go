@@ -370,7 +370,7 @@ const (
 	ReportKind_REPORT_KIND_RATES        ReportKind = 6 // SKUs that were sold out or had expired holds, by stock_out_rate
 	ReportKind_REPORT_KIND_OVERVIEW     ReportKind = 7 // as BEST_SELLERS, and with low_stock
 	ReportKind_REPORT_KIND_STOCK        ReportKind = 8 // stock levels with units on hand at the end of the period, unranked
-	// Stock levels with a quantity or a movement in the period, unranked. Each page continues the scan of the previous one.
+	// Stock levels with a quantity or a movement in the period, unranked. All pages describe the first page's log_index.
 	// INVALID_ARGUMENT: the period begins in history that was purged.
 	ReportKind_REPORT_KIND_MOVEMENTS ReportKind = 9
 )
@@ -16526,7 +16526,8 @@ type isHistoryRow_KnownOrigin interface {
 }
 
 type HistoryRow_FromOutside struct {
-	// TRANSFER_IN: true for a supplier's delivery, false for units from a warehouse. Absent before ledger version 7.
+	// TRANSFER_IN, LOST: true for a supplier's delivery, false for units from a warehouse. Absent before ledger
+	// version 7, and in a LOST row before version 8.
 	FromOutside bool `protobuf:"varint,51,opt,name=from_outside,json=fromOutside,proto3,oneof"`
 }
 
@@ -17414,8 +17415,11 @@ type GetReportRequest struct {
 	// As in other reads. With at most 100 rows and no page_token, an earlier result that is at most this old is returned
 	// at once, and refreshed in the background. STALE allows only such a request, and accepts a node's state of any age.
 	// MOVEMENTS keeps no results.
-	MaxAge        *durationpb.Duration `protobuf:"bytes,16,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
-	TotalsOnly    bool                 `protobuf:"varint,17,opt,name=totals_only,json=totalsOnly,proto3" json:"totals_only,omitempty"` // MOVEMENTS: return `totals` and row_count, and no rows
+	MaxAge     *durationpb.Duration `protobuf:"bytes,16,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
+	TotalsOnly bool                 `protobuf:"varint,17,opt,name=totals_only,json=totalsOnly,proto3" json:"totals_only,omitempty"` // MOVEMENTS: return `totals` and row_count, and no rows
+	// MOVEMENTS with by_occurred: a change counts when it occurred, but at most this long before it was booked. A period
+	// is then final once this time has passed since its end. At most 3,660 days; use the same value for every period.
+	CutOff        *durationpb.Duration `protobuf:"bytes,18,opt,name=cut_off,json=cutOff,proto3" json:"cut_off,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -17569,6 +17573,13 @@ func (x *GetReportRequest) GetTotalsOnly() bool {
 	return false
 }
 
+func (x *GetReportRequest) GetCutOff() *durationpb.Duration {
+	if x != nil {
+		return x.CutOff
+	}
+	return nil
+}
+
 // The adjustments that have one reason.
 type ReasonUnits struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -17643,15 +17654,26 @@ type MovementSummary struct {
 	Returns         int64                  `protobuf:"varint,7,opt,name=returns,proto3" json:"returns,omitempty"`
 	WriteOffs       int64                  `protobuf:"varint,8,opt,name=write_offs,json=writeOffs,proto3" json:"write_offs,omitempty"`
 	Adjustments     int64                  `protobuf:"varint,9,opt,name=adjustments,proto3" json:"adjustments,omitempty"`
-	Counts          int64                  `protobuf:"varint,10,opt,name=counts,proto3" json:"counts,omitempty"`   // corrections by counts
-	Sets            int64                  `protobuf:"varint,11,opt,name=sets,proto3" json:"sets,omitempty"`       // corrections by SetStock and imports
-	Offsets         int64                  `protobuf:"varint,12,opt,name=offsets,proto3" json:"offsets,omitempty"` // corrections that offset late movements, or undo imports
-	Closing         int64                  `protobuf:"varint,13,opt,name=closing,proto3" json:"closing,omitempty"`
-	Reasons         []*ReasonUnits         `protobuf:"bytes,14,rep,name=reasons,proto3" json:"reasons,omitempty"` // the parts of `adjustments`, by reason
+	Counts          int64                  `protobuf:"varint,10,opt,name=counts,proto3" json:"counts,omitempty"` // corrections by counts
+	Sets            int64                  `protobuf:"varint,11,opt,name=sets,proto3" json:"sets,omitempty"`     // corrections by SetStock and imports
+	// Corrections that undo imports, or offset late movements. With by_occurred, an offset is instead part of the count
+	// or set that included the movement, if the history shows which that was.
+	Offsets int64          `protobuf:"varint,12,opt,name=offsets,proto3" json:"offsets,omitempty"`
+	Closing int64          `protobuf:"varint,13,opt,name=closing,proto3" json:"closing,omitempty"`
+	Reasons []*ReasonUnits `protobuf:"bytes,14,rep,name=reasons,proto3" json:"reasons,omitempty"` // the parts of `adjustments`, by reason
 	// Stock levels for which the history does not show whether a correction belongs to the period: 0 or 1 in a row.
 	EstimatedLevels uint64 `protobuf:"varint,15,opt,name=estimated_levels,json=estimatedLevels,proto3" json:"estimated_levels,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Units that left this stock level and were written off in transit. They are positive, and not part of the sum. A
+	// supplier's lost delivery is included only if it was booked before ledger version 8.
+	LostInTransit int64 `protobuf:"varint,16,opt,name=lost_in_transit,json=lostInTransit,proto3" json:"lost_in_transit,omitempty"`
+	// With cut_off: the part of the changes that occurred before the period, and that the cut-off moved into it.
+	LateAdded   int64 `protobuf:"varint,17,opt,name=late_added,json=lateAdded,proto3" json:"late_added,omitempty"`
+	LateRemoved int64 `protobuf:"varint,18,opt,name=late_removed,json=lateRemoved,proto3" json:"late_removed,omitempty"` // 0 or negative
+	// With cut_off: stock levels whose figures can change even after the cut-off, because they depend on purged
+	// history, or on a correction from before ledger version 8. 0 or 1 in a row.
+	ProvisionalLevels uint64 `protobuf:"varint,19,opt,name=provisional_levels,json=provisionalLevels,proto3" json:"provisional_levels,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *MovementSummary) Reset() {
@@ -17785,6 +17807,34 @@ func (x *MovementSummary) GetReasons() []*ReasonUnits {
 func (x *MovementSummary) GetEstimatedLevels() uint64 {
 	if x != nil {
 		return x.EstimatedLevels
+	}
+	return 0
+}
+
+func (x *MovementSummary) GetLostInTransit() int64 {
+	if x != nil {
+		return x.LostInTransit
+	}
+	return 0
+}
+
+func (x *MovementSummary) GetLateAdded() int64 {
+	if x != nil {
+		return x.LateAdded
+	}
+	return 0
+}
+
+func (x *MovementSummary) GetLateRemoved() int64 {
+	if x != nil {
+		return x.LateRemoved
+	}
+	return 0
+}
+
+func (x *MovementSummary) GetProvisionalLevels() uint64 {
+	if x != nil {
+		return x.ProvisionalLevels
 	}
 	return 0
 }
@@ -18392,8 +18442,13 @@ type GetReportResponse struct {
 	ByOccurred      bool                   `protobuf:"varint,13,opt,name=by_occurred,json=byOccurred,proto3" json:"by_occurred,omitempty"` // the figures go by the time of occurrence; never set by a node that lacks this feature
 	// The first page of STOCK without a warehouse: `totals` for each warehouse, up to the 5,000 with the lowest numbers.
 	WarehouseTotals []*ReportRow `protobuf:"bytes,14,rep,name=warehouse_totals,json=warehouseTotals,proto3" json:"warehouse_totals,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// With cut_off: the cut-off has passed, and no stock level of this reply is provisional. A report is final if all
+	// of its pages are.
+	IsFinal bool `protobuf:"varint,15,opt,name=is_final,json=isFinal,proto3" json:"is_final,omitempty"`
+	// With cut_off: when the cut-off passes. Absent if it had passed in the state that was read.
+	FinalAt       *timestamppb.Timestamp `protobuf:"bytes,16,opt,name=final_at,json=finalAt,proto3" json:"final_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GetReportResponse) Reset() {
@@ -18520,6 +18575,20 @@ func (x *GetReportResponse) GetByOccurred() bool {
 func (x *GetReportResponse) GetWarehouseTotals() []*ReportRow {
 	if x != nil {
 		return x.WarehouseTotals
+	}
+	return nil
+}
+
+func (x *GetReportResponse) GetIsFinal() bool {
+	if x != nil {
+		return x.IsFinal
+	}
+	return false
+}
+
+func (x *GetReportResponse) GetFinalAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.FinalAt
 	}
 	return nil
 }
@@ -20669,7 +20738,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1b\n" +
 	"\tlog_index\x18\x03 \x01(\x04R\blogIndex\x12+\n" +
 	"\x03age\x18\n" +
-	" \x01(\v2\x19.google.protobuf.DurationR\x03age\"\xb4\x05\n" +
+	" \x01(\v2\x19.google.protobuf.DurationR\x03age\"\xe8\x05\n" +
 	"\x10GetReportRequest\x12+\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x17.holdfast.v1.ReportKindR\x04kind\x12\x1c\n" +
 	"\twarehouse\x18\x02 \x01(\rR\twarehouse\x12\x1d\n" +
@@ -20692,11 +20761,12 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"byOccurred\x122\n" +
 	"\amax_age\x18\x10 \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\x12\x1f\n" +
 	"\vtotals_only\x18\x11 \x01(\bR\n" +
-	"totalsOnly\"U\n" +
+	"totalsOnly\x122\n" +
+	"\acut_off\x18\x12 \x01(\v2\x19.google.protobuf.DurationR\x06cutOff\"U\n" +
 	"\vReasonUnits\x12\x16\n" +
 	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x14\n" +
 	"\x05added\x18\x02 \x01(\x03R\x05added\x12\x18\n" +
-	"\aremoved\x18\x03 \x01(\x03R\aremoved\"\xee\x03\n" +
+	"\aremoved\x18\x03 \x01(\x03R\aremoved\"\x87\x05\n" +
 	"\x0fMovementSummary\x12\x18\n" +
 	"\aopening\x18\x01 \x01(\x03R\aopening\x12\x1e\n" +
 	"\n" +
@@ -20716,7 +20786,12 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\aoffsets\x18\f \x01(\x03R\aoffsets\x12\x18\n" +
 	"\aclosing\x18\r \x01(\x03R\aclosing\x122\n" +
 	"\areasons\x18\x0e \x03(\v2\x18.holdfast.v1.ReasonUnitsR\areasons\x12)\n" +
-	"\x10estimated_levels\x18\x0f \x01(\x04R\x0festimatedLevels\"\xcf\x03\n" +
+	"\x10estimated_levels\x18\x0f \x01(\x04R\x0festimatedLevels\x12&\n" +
+	"\x0flost_in_transit\x18\x10 \x01(\x03R\rlostInTransit\x12\x1d\n" +
+	"\n" +
+	"late_added\x18\x11 \x01(\x03R\tlateAdded\x12!\n" +
+	"\flate_removed\x18\x12 \x01(\x03R\vlateRemoved\x12-\n" +
+	"\x12provisional_levels\x18\x13 \x01(\x04R\x11provisionalLevels\"\xcf\x03\n" +
 	"\rReorderAdvice\x12'\n" +
 	"\x0fweekly_forecast\x18\x01 \x01(\x01R\x0eweeklyForecast\x12!\n" +
 	"\fsafety_stock\x18\x02 \x01(\x03R\vsafetyStock\x12.\n" +
@@ -20776,7 +20851,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\vReportClass\x12\x1b\n" +
 	"\tabc_class\x18\x01 \x01(\tR\babcClass\x12\x12\n" +
 	"\x04skus\x18\x02 \x01(\x04R\x04skus\x12\x19\n" +
-	"\bnet_sold\x18\x03 \x01(\x03R\anetSold\"\xa2\x05\n" +
+	"\bnet_sold\x18\x03 \x01(\x03R\anetSold\"\xf4\x05\n" +
 	"\x11GetReportResponse\x12*\n" +
 	"\x04rows\x18\x01 \x03(\v2\x16.holdfast.v1.ReportRowR\x04rows\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1b\n" +
@@ -20793,7 +20868,9 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\tlow_stock\x18\f \x03(\v2\x16.holdfast.v1.ReportRowR\blowStock\x12\x1f\n" +
 	"\vby_occurred\x18\r \x01(\bR\n" +
 	"byOccurred\x12A\n" +
-	"\x10warehouse_totals\x18\x0e \x03(\v2\x16.holdfast.v1.ReportRowR\x0fwarehouseTotals\"\xa9\x02\n" +
+	"\x10warehouse_totals\x18\x0e \x03(\v2\x16.holdfast.v1.ReportRowR\x0fwarehouseTotals\x12\x19\n" +
+	"\bis_final\x18\x0f \x01(\bR\aisFinal\x125\n" +
+	"\bfinal_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\afinalAt\"\xa9\x02\n" +
 	"\fWatchRequest\x12\x1a\n" +
 	"\bposition\x18\x01 \x01(\tR\bposition\x12\x1f\n" +
 	"\vfrom_oldest\x18\x02 \x01(\bR\n" +
@@ -21541,181 +21618,183 @@ var file_holdfast_v1_ledger_proto_depIdxs = []int32{
 	3,   // 379: holdfast.v1.GetReportRequest.consistency:type_name -> holdfast.v1.Consistency
 	169, // 380: holdfast.v1.GetReportRequest.lead_time:type_name -> google.protobuf.Duration
 	169, // 381: holdfast.v1.GetReportRequest.max_age:type_name -> google.protobuf.Duration
-	156, // 382: holdfast.v1.MovementSummary.reasons:type_name -> holdfast.v1.ReasonUnits
-	158, // 383: holdfast.v1.ReportRow.reorder:type_name -> holdfast.v1.ReorderAdvice
-	159, // 384: holdfast.v1.ReportRow.accuracy:type_name -> holdfast.v1.CountAccuracy
-	157, // 385: holdfast.v1.ReportRow.movements:type_name -> holdfast.v1.MovementSummary
-	168, // 386: holdfast.v1.ReportDay.since:type_name -> google.protobuf.Timestamp
-	160, // 387: holdfast.v1.GetReportResponse.rows:type_name -> holdfast.v1.ReportRow
-	168, // 388: holdfast.v1.GetReportResponse.incomplete_until:type_name -> google.protobuf.Timestamp
-	168, // 389: holdfast.v1.GetReportResponse.since:type_name -> google.protobuf.Timestamp
-	168, // 390: holdfast.v1.GetReportResponse.until:type_name -> google.protobuf.Timestamp
-	160, // 391: holdfast.v1.GetReportResponse.totals:type_name -> holdfast.v1.ReportRow
-	161, // 392: holdfast.v1.GetReportResponse.days:type_name -> holdfast.v1.ReportDay
-	169, // 393: holdfast.v1.GetReportResponse.age:type_name -> google.protobuf.Duration
-	162, // 394: holdfast.v1.GetReportResponse.classes:type_name -> holdfast.v1.ReportClass
-	160, // 395: holdfast.v1.GetReportResponse.low_stock:type_name -> holdfast.v1.ReportRow
-	160, // 396: holdfast.v1.GetReportResponse.warehouse_totals:type_name -> holdfast.v1.ReportRow
-	13,  // 397: holdfast.v1.WatchRequest.ops:type_name -> holdfast.v1.HistoryRow.Op
-	169, // 398: holdfast.v1.WatchRequest.expiring_ahead:type_name -> google.protobuf.Duration
-	168, // 399: holdfast.v1.WarehouseChange.time:type_name -> google.protobuf.Timestamp
-	145, // 400: holdfast.v1.WatchEvent.change:type_name -> holdfast.v1.HistoryRow
-	20,  // 401: holdfast.v1.WatchEvent.expiring:type_name -> holdfast.v1.Order
-	169, // 402: holdfast.v1.WatchEvent.age:type_name -> google.protobuf.Duration
-	165, // 403: holdfast.v1.WatchEvent.warehouse_change:type_name -> holdfast.v1.WarehouseChange
-	168, // 404: holdfast.v1.User.Token.added_at:type_name -> google.protobuf.Timestamp
-	168, // 405: holdfast.v1.User.Token.expires_at:type_name -> google.protobuf.Timestamp
-	23,  // 406: holdfast.v1.Ledger.SetStock:input_type -> holdfast.v1.SetStockRequest
-	24,  // 407: holdfast.v1.Ledger.AdjustStock:input_type -> holdfast.v1.AdjustStockRequest
-	25,  // 408: holdfast.v1.Ledger.ApproveAdjustment:input_type -> holdfast.v1.ApproveAdjustmentRequest
-	26,  // 409: holdfast.v1.Ledger.RejectAdjustment:input_type -> holdfast.v1.RejectAdjustmentRequest
-	27,  // 410: holdfast.v1.Ledger.UndoImport:input_type -> holdfast.v1.UndoImportRequest
-	28,  // 411: holdfast.v1.Ledger.CompleteImport:input_type -> holdfast.v1.CompleteImportRequest
-	30,  // 412: holdfast.v1.Ledger.SetPolicy:input_type -> holdfast.v1.SetPolicyRequest
-	48,  // 413: holdfast.v1.Ledger.RetireSku:input_type -> holdfast.v1.RetireSkuRequest
-	42,  // 414: holdfast.v1.Ledger.PutItem:input_type -> holdfast.v1.PutItemRequest
-	47,  // 415: holdfast.v1.Ledger.MarkStock:input_type -> holdfast.v1.MarkStockRequest
-	31,  // 416: holdfast.v1.Ledger.PutQuota:input_type -> holdfast.v1.PutQuotaRequest
-	32,  // 417: holdfast.v1.Ledger.RemoveQuota:input_type -> holdfast.v1.RemoveQuotaRequest
-	33,  // 418: holdfast.v1.Ledger.PutLot:input_type -> holdfast.v1.PutLotRequest
-	34,  // 419: holdfast.v1.Ledger.BlockLot:input_type -> holdfast.v1.BlockLotRequest
-	35,  // 420: holdfast.v1.Ledger.UnblockLot:input_type -> holdfast.v1.UnblockLotRequest
-	36,  // 421: holdfast.v1.Ledger.PutPool:input_type -> holdfast.v1.PutPoolRequest
-	37,  // 422: holdfast.v1.Ledger.RemovePool:input_type -> holdfast.v1.RemovePoolRequest
-	41,  // 423: holdfast.v1.Ledger.PutWarehouse:input_type -> holdfast.v1.PutWarehouseRequest
-	49,  // 424: holdfast.v1.Ledger.Transfer:input_type -> holdfast.v1.TransferRequest
-	38,  // 425: holdfast.v1.Ledger.ShipTransfer:input_type -> holdfast.v1.ShipTransferRequest
-	39,  // 426: holdfast.v1.Ledger.ReceiveTransfer:input_type -> holdfast.v1.ReceiveTransferRequest
-	40,  // 427: holdfast.v1.Ledger.CancelTransfer:input_type -> holdfast.v1.CancelTransferRequest
-	43,  // 428: holdfast.v1.Ledger.OpenCount:input_type -> holdfast.v1.OpenCountRequest
-	44,  // 429: holdfast.v1.Ledger.SubmitCount:input_type -> holdfast.v1.SubmitCountRequest
-	45,  // 430: holdfast.v1.Ledger.PostCount:input_type -> holdfast.v1.PostCountRequest
-	46,  // 431: holdfast.v1.Ledger.CancelCount:input_type -> holdfast.v1.CancelCountRequest
-	50,  // 432: holdfast.v1.Ledger.ChangeSettings:input_type -> holdfast.v1.ChangeSettingsRequest
-	53,  // 433: holdfast.v1.Ledger.SetUser:input_type -> holdfast.v1.SetUserRequest
-	54,  // 434: holdfast.v1.Ledger.RemoveUser:input_type -> holdfast.v1.RemoveUserRequest
-	55,  // 435: holdfast.v1.Ledger.AddToken:input_type -> holdfast.v1.AddTokenRequest
-	56,  // 436: holdfast.v1.Ledger.RemoveToken:input_type -> holdfast.v1.RemoveTokenRequest
-	57,  // 437: holdfast.v1.Ledger.Reserve:input_type -> holdfast.v1.ReserveRequest
-	63,  // 438: holdfast.v1.Ledger.Confirm:input_type -> holdfast.v1.ConfirmRequest
-	58,  // 439: holdfast.v1.Ledger.Deduct:input_type -> holdfast.v1.DeductRequest
-	59,  // 440: holdfast.v1.Ledger.Release:input_type -> holdfast.v1.ReleaseRequest
-	60,  // 441: holdfast.v1.Ledger.DeductNow:input_type -> holdfast.v1.DeductNowRequest
-	61,  // 442: holdfast.v1.Ledger.Cancel:input_type -> holdfast.v1.CancelRequest
-	62,  // 443: holdfast.v1.Ledger.Extend:input_type -> holdfast.v1.ExtendRequest
-	64,  // 444: holdfast.v1.Ledger.ReturnOrder:input_type -> holdfast.v1.ReturnOrderRequest
-	66,  // 445: holdfast.v1.Ledger.Execute:input_type -> holdfast.v1.ExecuteRequest
-	68,  // 446: holdfast.v1.Ledger.GetStock:input_type -> holdfast.v1.GetStockRequest
-	71,  // 447: holdfast.v1.Ledger.BatchGetStock:input_type -> holdfast.v1.BatchGetStockRequest
-	73,  // 448: holdfast.v1.Ledger.SumStock:input_type -> holdfast.v1.SumStockRequest
-	78,  // 449: holdfast.v1.Ledger.GetAvailability:input_type -> holdfast.v1.GetAvailabilityRequest
-	80,  // 450: holdfast.v1.Ledger.CheckStock:input_type -> holdfast.v1.CheckStockRequest
-	83,  // 451: holdfast.v1.Ledger.ListStock:input_type -> holdfast.v1.ListStockRequest
-	86,  // 452: holdfast.v1.Ledger.ListWaitingAdjustments:input_type -> holdfast.v1.ListWaitingAdjustmentsRequest
-	89,  // 453: holdfast.v1.Ledger.GetItem:input_type -> holdfast.v1.GetItemRequest
-	91,  // 454: holdfast.v1.Ledger.BatchGetItems:input_type -> holdfast.v1.BatchGetItemsRequest
-	93,  // 455: holdfast.v1.Ledger.SearchItems:input_type -> holdfast.v1.SearchItemsRequest
-	96,  // 456: holdfast.v1.Ledger.GetWarehouse:input_type -> holdfast.v1.GetWarehouseRequest
-	98,  // 457: holdfast.v1.Ledger.ListWarehouses:input_type -> holdfast.v1.ListWarehousesRequest
-	101, // 458: holdfast.v1.Ledger.ListQuotas:input_type -> holdfast.v1.ListQuotasRequest
-	104, // 459: holdfast.v1.Ledger.ListLots:input_type -> holdfast.v1.ListLotsRequest
-	107, // 460: holdfast.v1.Ledger.ListLotStock:input_type -> holdfast.v1.ListLotStockRequest
-	109, // 461: holdfast.v1.Ledger.TraceLot:input_type -> holdfast.v1.TraceLotRequest
-	112, // 462: holdfast.v1.Ledger.ListUnverifiedStock:input_type -> holdfast.v1.ListUnverifiedStockRequest
-	115, // 463: holdfast.v1.Ledger.ListPools:input_type -> holdfast.v1.ListPoolsRequest
-	119, // 464: holdfast.v1.Ledger.GetTransfer:input_type -> holdfast.v1.GetTransferRequest
-	121, // 465: holdfast.v1.Ledger.ListTransfers:input_type -> holdfast.v1.ListTransfersRequest
-	127, // 466: holdfast.v1.Ledger.GetCount:input_type -> holdfast.v1.GetCountRequest
-	129, // 467: holdfast.v1.Ledger.ListCounts:input_type -> holdfast.v1.ListCountsRequest
-	131, // 468: holdfast.v1.Ledger.ListCountLines:input_type -> holdfast.v1.ListCountLinesRequest
-	141, // 469: holdfast.v1.Ledger.GetOrder:input_type -> holdfast.v1.GetOrderRequest
-	143, // 470: holdfast.v1.Ledger.ListOrders:input_type -> holdfast.v1.ListOrdersRequest
-	134, // 471: holdfast.v1.Ledger.GetSettings:input_type -> holdfast.v1.GetSettingsRequest
-	137, // 472: holdfast.v1.Ledger.Identify:input_type -> holdfast.v1.IdentifyRequest
-	139, // 473: holdfast.v1.Ledger.ListUsers:input_type -> holdfast.v1.ListUsersRequest
-	146, // 474: holdfast.v1.Ledger.ListHistory:input_type -> holdfast.v1.ListHistoryRequest
-	148, // 475: holdfast.v1.Ledger.SumHistory:input_type -> holdfast.v1.SumHistoryRequest
-	152, // 476: holdfast.v1.Ledger.ListPastStock:input_type -> holdfast.v1.ListPastStockRequest
-	155, // 477: holdfast.v1.Ledger.GetReport:input_type -> holdfast.v1.GetReportRequest
-	164, // 478: holdfast.v1.Ledger.Watch:input_type -> holdfast.v1.WatchRequest
-	22,  // 479: holdfast.v1.Ledger.SetStock:output_type -> holdfast.v1.CommandResult
-	22,  // 480: holdfast.v1.Ledger.AdjustStock:output_type -> holdfast.v1.CommandResult
-	22,  // 481: holdfast.v1.Ledger.ApproveAdjustment:output_type -> holdfast.v1.CommandResult
-	22,  // 482: holdfast.v1.Ledger.RejectAdjustment:output_type -> holdfast.v1.CommandResult
-	22,  // 483: holdfast.v1.Ledger.UndoImport:output_type -> holdfast.v1.CommandResult
-	22,  // 484: holdfast.v1.Ledger.CompleteImport:output_type -> holdfast.v1.CommandResult
-	22,  // 485: holdfast.v1.Ledger.SetPolicy:output_type -> holdfast.v1.CommandResult
-	22,  // 486: holdfast.v1.Ledger.RetireSku:output_type -> holdfast.v1.CommandResult
-	22,  // 487: holdfast.v1.Ledger.PutItem:output_type -> holdfast.v1.CommandResult
-	22,  // 488: holdfast.v1.Ledger.MarkStock:output_type -> holdfast.v1.CommandResult
-	22,  // 489: holdfast.v1.Ledger.PutQuota:output_type -> holdfast.v1.CommandResult
-	22,  // 490: holdfast.v1.Ledger.RemoveQuota:output_type -> holdfast.v1.CommandResult
-	22,  // 491: holdfast.v1.Ledger.PutLot:output_type -> holdfast.v1.CommandResult
-	22,  // 492: holdfast.v1.Ledger.BlockLot:output_type -> holdfast.v1.CommandResult
-	22,  // 493: holdfast.v1.Ledger.UnblockLot:output_type -> holdfast.v1.CommandResult
-	22,  // 494: holdfast.v1.Ledger.PutPool:output_type -> holdfast.v1.CommandResult
-	22,  // 495: holdfast.v1.Ledger.RemovePool:output_type -> holdfast.v1.CommandResult
-	22,  // 496: holdfast.v1.Ledger.PutWarehouse:output_type -> holdfast.v1.CommandResult
-	22,  // 497: holdfast.v1.Ledger.Transfer:output_type -> holdfast.v1.CommandResult
-	22,  // 498: holdfast.v1.Ledger.ShipTransfer:output_type -> holdfast.v1.CommandResult
-	22,  // 499: holdfast.v1.Ledger.ReceiveTransfer:output_type -> holdfast.v1.CommandResult
-	22,  // 500: holdfast.v1.Ledger.CancelTransfer:output_type -> holdfast.v1.CommandResult
-	22,  // 501: holdfast.v1.Ledger.OpenCount:output_type -> holdfast.v1.CommandResult
-	22,  // 502: holdfast.v1.Ledger.SubmitCount:output_type -> holdfast.v1.CommandResult
-	22,  // 503: holdfast.v1.Ledger.PostCount:output_type -> holdfast.v1.CommandResult
-	22,  // 504: holdfast.v1.Ledger.CancelCount:output_type -> holdfast.v1.CommandResult
-	22,  // 505: holdfast.v1.Ledger.ChangeSettings:output_type -> holdfast.v1.CommandResult
-	22,  // 506: holdfast.v1.Ledger.SetUser:output_type -> holdfast.v1.CommandResult
-	22,  // 507: holdfast.v1.Ledger.RemoveUser:output_type -> holdfast.v1.CommandResult
-	22,  // 508: holdfast.v1.Ledger.AddToken:output_type -> holdfast.v1.CommandResult
-	22,  // 509: holdfast.v1.Ledger.RemoveToken:output_type -> holdfast.v1.CommandResult
-	22,  // 510: holdfast.v1.Ledger.Reserve:output_type -> holdfast.v1.CommandResult
-	22,  // 511: holdfast.v1.Ledger.Confirm:output_type -> holdfast.v1.CommandResult
-	22,  // 512: holdfast.v1.Ledger.Deduct:output_type -> holdfast.v1.CommandResult
-	22,  // 513: holdfast.v1.Ledger.Release:output_type -> holdfast.v1.CommandResult
-	22,  // 514: holdfast.v1.Ledger.DeductNow:output_type -> holdfast.v1.CommandResult
-	22,  // 515: holdfast.v1.Ledger.Cancel:output_type -> holdfast.v1.CommandResult
-	22,  // 516: holdfast.v1.Ledger.Extend:output_type -> holdfast.v1.CommandResult
-	22,  // 517: holdfast.v1.Ledger.ReturnOrder:output_type -> holdfast.v1.CommandResult
-	67,  // 518: holdfast.v1.Ledger.Execute:output_type -> holdfast.v1.ExecuteResponse
-	69,  // 519: holdfast.v1.Ledger.GetStock:output_type -> holdfast.v1.GetStockResponse
-	72,  // 520: holdfast.v1.Ledger.BatchGetStock:output_type -> holdfast.v1.BatchGetStockResponse
-	77,  // 521: holdfast.v1.Ledger.SumStock:output_type -> holdfast.v1.SumStockResponse
-	79,  // 522: holdfast.v1.Ledger.GetAvailability:output_type -> holdfast.v1.GetAvailabilityResponse
-	82,  // 523: holdfast.v1.Ledger.CheckStock:output_type -> holdfast.v1.CheckStockResponse
-	84,  // 524: holdfast.v1.Ledger.ListStock:output_type -> holdfast.v1.ListStockResponse
-	87,  // 525: holdfast.v1.Ledger.ListWaitingAdjustments:output_type -> holdfast.v1.ListWaitingAdjustmentsResponse
-	90,  // 526: holdfast.v1.Ledger.GetItem:output_type -> holdfast.v1.GetItemResponse
-	92,  // 527: holdfast.v1.Ledger.BatchGetItems:output_type -> holdfast.v1.BatchGetItemsResponse
-	94,  // 528: holdfast.v1.Ledger.SearchItems:output_type -> holdfast.v1.SearchItemsResponse
-	97,  // 529: holdfast.v1.Ledger.GetWarehouse:output_type -> holdfast.v1.GetWarehouseResponse
-	99,  // 530: holdfast.v1.Ledger.ListWarehouses:output_type -> holdfast.v1.ListWarehousesResponse
-	102, // 531: holdfast.v1.Ledger.ListQuotas:output_type -> holdfast.v1.ListQuotasResponse
-	105, // 532: holdfast.v1.Ledger.ListLots:output_type -> holdfast.v1.ListLotsResponse
-	108, // 533: holdfast.v1.Ledger.ListLotStock:output_type -> holdfast.v1.ListLotStockResponse
-	110, // 534: holdfast.v1.Ledger.TraceLot:output_type -> holdfast.v1.TraceLotResponse
-	113, // 535: holdfast.v1.Ledger.ListUnverifiedStock:output_type -> holdfast.v1.ListUnverifiedStockResponse
-	116, // 536: holdfast.v1.Ledger.ListPools:output_type -> holdfast.v1.ListPoolsResponse
-	120, // 537: holdfast.v1.Ledger.GetTransfer:output_type -> holdfast.v1.GetTransferResponse
-	122, // 538: holdfast.v1.Ledger.ListTransfers:output_type -> holdfast.v1.ListTransfersResponse
-	128, // 539: holdfast.v1.Ledger.GetCount:output_type -> holdfast.v1.GetCountResponse
-	130, // 540: holdfast.v1.Ledger.ListCounts:output_type -> holdfast.v1.ListCountsResponse
-	132, // 541: holdfast.v1.Ledger.ListCountLines:output_type -> holdfast.v1.ListCountLinesResponse
-	142, // 542: holdfast.v1.Ledger.GetOrder:output_type -> holdfast.v1.GetOrderResponse
-	144, // 543: holdfast.v1.Ledger.ListOrders:output_type -> holdfast.v1.ListOrdersResponse
-	135, // 544: holdfast.v1.Ledger.GetSettings:output_type -> holdfast.v1.GetSettingsResponse
-	138, // 545: holdfast.v1.Ledger.Identify:output_type -> holdfast.v1.IdentifyResponse
-	140, // 546: holdfast.v1.Ledger.ListUsers:output_type -> holdfast.v1.ListUsersResponse
-	147, // 547: holdfast.v1.Ledger.ListHistory:output_type -> holdfast.v1.ListHistoryResponse
-	151, // 548: holdfast.v1.Ledger.SumHistory:output_type -> holdfast.v1.SumHistoryResponse
-	154, // 549: holdfast.v1.Ledger.ListPastStock:output_type -> holdfast.v1.ListPastStockResponse
-	163, // 550: holdfast.v1.Ledger.GetReport:output_type -> holdfast.v1.GetReportResponse
-	166, // 551: holdfast.v1.Ledger.Watch:output_type -> holdfast.v1.WatchEvent
-	479, // [479:552] is the sub-list for method output_type
-	406, // [406:479] is the sub-list for method input_type
-	406, // [406:406] is the sub-list for extension type_name
-	406, // [406:406] is the sub-list for extension extendee
-	0,   // [0:406] is the sub-list for field type_name
+	169, // 382: holdfast.v1.GetReportRequest.cut_off:type_name -> google.protobuf.Duration
+	156, // 383: holdfast.v1.MovementSummary.reasons:type_name -> holdfast.v1.ReasonUnits
+	158, // 384: holdfast.v1.ReportRow.reorder:type_name -> holdfast.v1.ReorderAdvice
+	159, // 385: holdfast.v1.ReportRow.accuracy:type_name -> holdfast.v1.CountAccuracy
+	157, // 386: holdfast.v1.ReportRow.movements:type_name -> holdfast.v1.MovementSummary
+	168, // 387: holdfast.v1.ReportDay.since:type_name -> google.protobuf.Timestamp
+	160, // 388: holdfast.v1.GetReportResponse.rows:type_name -> holdfast.v1.ReportRow
+	168, // 389: holdfast.v1.GetReportResponse.incomplete_until:type_name -> google.protobuf.Timestamp
+	168, // 390: holdfast.v1.GetReportResponse.since:type_name -> google.protobuf.Timestamp
+	168, // 391: holdfast.v1.GetReportResponse.until:type_name -> google.protobuf.Timestamp
+	160, // 392: holdfast.v1.GetReportResponse.totals:type_name -> holdfast.v1.ReportRow
+	161, // 393: holdfast.v1.GetReportResponse.days:type_name -> holdfast.v1.ReportDay
+	169, // 394: holdfast.v1.GetReportResponse.age:type_name -> google.protobuf.Duration
+	162, // 395: holdfast.v1.GetReportResponse.classes:type_name -> holdfast.v1.ReportClass
+	160, // 396: holdfast.v1.GetReportResponse.low_stock:type_name -> holdfast.v1.ReportRow
+	160, // 397: holdfast.v1.GetReportResponse.warehouse_totals:type_name -> holdfast.v1.ReportRow
+	168, // 398: holdfast.v1.GetReportResponse.final_at:type_name -> google.protobuf.Timestamp
+	13,  // 399: holdfast.v1.WatchRequest.ops:type_name -> holdfast.v1.HistoryRow.Op
+	169, // 400: holdfast.v1.WatchRequest.expiring_ahead:type_name -> google.protobuf.Duration
+	168, // 401: holdfast.v1.WarehouseChange.time:type_name -> google.protobuf.Timestamp
+	145, // 402: holdfast.v1.WatchEvent.change:type_name -> holdfast.v1.HistoryRow
+	20,  // 403: holdfast.v1.WatchEvent.expiring:type_name -> holdfast.v1.Order
+	169, // 404: holdfast.v1.WatchEvent.age:type_name -> google.protobuf.Duration
+	165, // 405: holdfast.v1.WatchEvent.warehouse_change:type_name -> holdfast.v1.WarehouseChange
+	168, // 406: holdfast.v1.User.Token.added_at:type_name -> google.protobuf.Timestamp
+	168, // 407: holdfast.v1.User.Token.expires_at:type_name -> google.protobuf.Timestamp
+	23,  // 408: holdfast.v1.Ledger.SetStock:input_type -> holdfast.v1.SetStockRequest
+	24,  // 409: holdfast.v1.Ledger.AdjustStock:input_type -> holdfast.v1.AdjustStockRequest
+	25,  // 410: holdfast.v1.Ledger.ApproveAdjustment:input_type -> holdfast.v1.ApproveAdjustmentRequest
+	26,  // 411: holdfast.v1.Ledger.RejectAdjustment:input_type -> holdfast.v1.RejectAdjustmentRequest
+	27,  // 412: holdfast.v1.Ledger.UndoImport:input_type -> holdfast.v1.UndoImportRequest
+	28,  // 413: holdfast.v1.Ledger.CompleteImport:input_type -> holdfast.v1.CompleteImportRequest
+	30,  // 414: holdfast.v1.Ledger.SetPolicy:input_type -> holdfast.v1.SetPolicyRequest
+	48,  // 415: holdfast.v1.Ledger.RetireSku:input_type -> holdfast.v1.RetireSkuRequest
+	42,  // 416: holdfast.v1.Ledger.PutItem:input_type -> holdfast.v1.PutItemRequest
+	47,  // 417: holdfast.v1.Ledger.MarkStock:input_type -> holdfast.v1.MarkStockRequest
+	31,  // 418: holdfast.v1.Ledger.PutQuota:input_type -> holdfast.v1.PutQuotaRequest
+	32,  // 419: holdfast.v1.Ledger.RemoveQuota:input_type -> holdfast.v1.RemoveQuotaRequest
+	33,  // 420: holdfast.v1.Ledger.PutLot:input_type -> holdfast.v1.PutLotRequest
+	34,  // 421: holdfast.v1.Ledger.BlockLot:input_type -> holdfast.v1.BlockLotRequest
+	35,  // 422: holdfast.v1.Ledger.UnblockLot:input_type -> holdfast.v1.UnblockLotRequest
+	36,  // 423: holdfast.v1.Ledger.PutPool:input_type -> holdfast.v1.PutPoolRequest
+	37,  // 424: holdfast.v1.Ledger.RemovePool:input_type -> holdfast.v1.RemovePoolRequest
+	41,  // 425: holdfast.v1.Ledger.PutWarehouse:input_type -> holdfast.v1.PutWarehouseRequest
+	49,  // 426: holdfast.v1.Ledger.Transfer:input_type -> holdfast.v1.TransferRequest
+	38,  // 427: holdfast.v1.Ledger.ShipTransfer:input_type -> holdfast.v1.ShipTransferRequest
+	39,  // 428: holdfast.v1.Ledger.ReceiveTransfer:input_type -> holdfast.v1.ReceiveTransferRequest
+	40,  // 429: holdfast.v1.Ledger.CancelTransfer:input_type -> holdfast.v1.CancelTransferRequest
+	43,  // 430: holdfast.v1.Ledger.OpenCount:input_type -> holdfast.v1.OpenCountRequest
+	44,  // 431: holdfast.v1.Ledger.SubmitCount:input_type -> holdfast.v1.SubmitCountRequest
+	45,  // 432: holdfast.v1.Ledger.PostCount:input_type -> holdfast.v1.PostCountRequest
+	46,  // 433: holdfast.v1.Ledger.CancelCount:input_type -> holdfast.v1.CancelCountRequest
+	50,  // 434: holdfast.v1.Ledger.ChangeSettings:input_type -> holdfast.v1.ChangeSettingsRequest
+	53,  // 435: holdfast.v1.Ledger.SetUser:input_type -> holdfast.v1.SetUserRequest
+	54,  // 436: holdfast.v1.Ledger.RemoveUser:input_type -> holdfast.v1.RemoveUserRequest
+	55,  // 437: holdfast.v1.Ledger.AddToken:input_type -> holdfast.v1.AddTokenRequest
+	56,  // 438: holdfast.v1.Ledger.RemoveToken:input_type -> holdfast.v1.RemoveTokenRequest
+	57,  // 439: holdfast.v1.Ledger.Reserve:input_type -> holdfast.v1.ReserveRequest
+	63,  // 440: holdfast.v1.Ledger.Confirm:input_type -> holdfast.v1.ConfirmRequest
+	58,  // 441: holdfast.v1.Ledger.Deduct:input_type -> holdfast.v1.DeductRequest
+	59,  // 442: holdfast.v1.Ledger.Release:input_type -> holdfast.v1.ReleaseRequest
+	60,  // 443: holdfast.v1.Ledger.DeductNow:input_type -> holdfast.v1.DeductNowRequest
+	61,  // 444: holdfast.v1.Ledger.Cancel:input_type -> holdfast.v1.CancelRequest
+	62,  // 445: holdfast.v1.Ledger.Extend:input_type -> holdfast.v1.ExtendRequest
+	64,  // 446: holdfast.v1.Ledger.ReturnOrder:input_type -> holdfast.v1.ReturnOrderRequest
+	66,  // 447: holdfast.v1.Ledger.Execute:input_type -> holdfast.v1.ExecuteRequest
+	68,  // 448: holdfast.v1.Ledger.GetStock:input_type -> holdfast.v1.GetStockRequest
+	71,  // 449: holdfast.v1.Ledger.BatchGetStock:input_type -> holdfast.v1.BatchGetStockRequest
+	73,  // 450: holdfast.v1.Ledger.SumStock:input_type -> holdfast.v1.SumStockRequest
+	78,  // 451: holdfast.v1.Ledger.GetAvailability:input_type -> holdfast.v1.GetAvailabilityRequest
+	80,  // 452: holdfast.v1.Ledger.CheckStock:input_type -> holdfast.v1.CheckStockRequest
+	83,  // 453: holdfast.v1.Ledger.ListStock:input_type -> holdfast.v1.ListStockRequest
+	86,  // 454: holdfast.v1.Ledger.ListWaitingAdjustments:input_type -> holdfast.v1.ListWaitingAdjustmentsRequest
+	89,  // 455: holdfast.v1.Ledger.GetItem:input_type -> holdfast.v1.GetItemRequest
+	91,  // 456: holdfast.v1.Ledger.BatchGetItems:input_type -> holdfast.v1.BatchGetItemsRequest
+	93,  // 457: holdfast.v1.Ledger.SearchItems:input_type -> holdfast.v1.SearchItemsRequest
+	96,  // 458: holdfast.v1.Ledger.GetWarehouse:input_type -> holdfast.v1.GetWarehouseRequest
+	98,  // 459: holdfast.v1.Ledger.ListWarehouses:input_type -> holdfast.v1.ListWarehousesRequest
+	101, // 460: holdfast.v1.Ledger.ListQuotas:input_type -> holdfast.v1.ListQuotasRequest
+	104, // 461: holdfast.v1.Ledger.ListLots:input_type -> holdfast.v1.ListLotsRequest
+	107, // 462: holdfast.v1.Ledger.ListLotStock:input_type -> holdfast.v1.ListLotStockRequest
+	109, // 463: holdfast.v1.Ledger.TraceLot:input_type -> holdfast.v1.TraceLotRequest
+	112, // 464: holdfast.v1.Ledger.ListUnverifiedStock:input_type -> holdfast.v1.ListUnverifiedStockRequest
+	115, // 465: holdfast.v1.Ledger.ListPools:input_type -> holdfast.v1.ListPoolsRequest
+	119, // 466: holdfast.v1.Ledger.GetTransfer:input_type -> holdfast.v1.GetTransferRequest
+	121, // 467: holdfast.v1.Ledger.ListTransfers:input_type -> holdfast.v1.ListTransfersRequest
+	127, // 468: holdfast.v1.Ledger.GetCount:input_type -> holdfast.v1.GetCountRequest
+	129, // 469: holdfast.v1.Ledger.ListCounts:input_type -> holdfast.v1.ListCountsRequest
+	131, // 470: holdfast.v1.Ledger.ListCountLines:input_type -> holdfast.v1.ListCountLinesRequest
+	141, // 471: holdfast.v1.Ledger.GetOrder:input_type -> holdfast.v1.GetOrderRequest
+	143, // 472: holdfast.v1.Ledger.ListOrders:input_type -> holdfast.v1.ListOrdersRequest
+	134, // 473: holdfast.v1.Ledger.GetSettings:input_type -> holdfast.v1.GetSettingsRequest
+	137, // 474: holdfast.v1.Ledger.Identify:input_type -> holdfast.v1.IdentifyRequest
+	139, // 475: holdfast.v1.Ledger.ListUsers:input_type -> holdfast.v1.ListUsersRequest
+	146, // 476: holdfast.v1.Ledger.ListHistory:input_type -> holdfast.v1.ListHistoryRequest
+	148, // 477: holdfast.v1.Ledger.SumHistory:input_type -> holdfast.v1.SumHistoryRequest
+	152, // 478: holdfast.v1.Ledger.ListPastStock:input_type -> holdfast.v1.ListPastStockRequest
+	155, // 479: holdfast.v1.Ledger.GetReport:input_type -> holdfast.v1.GetReportRequest
+	164, // 480: holdfast.v1.Ledger.Watch:input_type -> holdfast.v1.WatchRequest
+	22,  // 481: holdfast.v1.Ledger.SetStock:output_type -> holdfast.v1.CommandResult
+	22,  // 482: holdfast.v1.Ledger.AdjustStock:output_type -> holdfast.v1.CommandResult
+	22,  // 483: holdfast.v1.Ledger.ApproveAdjustment:output_type -> holdfast.v1.CommandResult
+	22,  // 484: holdfast.v1.Ledger.RejectAdjustment:output_type -> holdfast.v1.CommandResult
+	22,  // 485: holdfast.v1.Ledger.UndoImport:output_type -> holdfast.v1.CommandResult
+	22,  // 486: holdfast.v1.Ledger.CompleteImport:output_type -> holdfast.v1.CommandResult
+	22,  // 487: holdfast.v1.Ledger.SetPolicy:output_type -> holdfast.v1.CommandResult
+	22,  // 488: holdfast.v1.Ledger.RetireSku:output_type -> holdfast.v1.CommandResult
+	22,  // 489: holdfast.v1.Ledger.PutItem:output_type -> holdfast.v1.CommandResult
+	22,  // 490: holdfast.v1.Ledger.MarkStock:output_type -> holdfast.v1.CommandResult
+	22,  // 491: holdfast.v1.Ledger.PutQuota:output_type -> holdfast.v1.CommandResult
+	22,  // 492: holdfast.v1.Ledger.RemoveQuota:output_type -> holdfast.v1.CommandResult
+	22,  // 493: holdfast.v1.Ledger.PutLot:output_type -> holdfast.v1.CommandResult
+	22,  // 494: holdfast.v1.Ledger.BlockLot:output_type -> holdfast.v1.CommandResult
+	22,  // 495: holdfast.v1.Ledger.UnblockLot:output_type -> holdfast.v1.CommandResult
+	22,  // 496: holdfast.v1.Ledger.PutPool:output_type -> holdfast.v1.CommandResult
+	22,  // 497: holdfast.v1.Ledger.RemovePool:output_type -> holdfast.v1.CommandResult
+	22,  // 498: holdfast.v1.Ledger.PutWarehouse:output_type -> holdfast.v1.CommandResult
+	22,  // 499: holdfast.v1.Ledger.Transfer:output_type -> holdfast.v1.CommandResult
+	22,  // 500: holdfast.v1.Ledger.ShipTransfer:output_type -> holdfast.v1.CommandResult
+	22,  // 501: holdfast.v1.Ledger.ReceiveTransfer:output_type -> holdfast.v1.CommandResult
+	22,  // 502: holdfast.v1.Ledger.CancelTransfer:output_type -> holdfast.v1.CommandResult
+	22,  // 503: holdfast.v1.Ledger.OpenCount:output_type -> holdfast.v1.CommandResult
+	22,  // 504: holdfast.v1.Ledger.SubmitCount:output_type -> holdfast.v1.CommandResult
+	22,  // 505: holdfast.v1.Ledger.PostCount:output_type -> holdfast.v1.CommandResult
+	22,  // 506: holdfast.v1.Ledger.CancelCount:output_type -> holdfast.v1.CommandResult
+	22,  // 507: holdfast.v1.Ledger.ChangeSettings:output_type -> holdfast.v1.CommandResult
+	22,  // 508: holdfast.v1.Ledger.SetUser:output_type -> holdfast.v1.CommandResult
+	22,  // 509: holdfast.v1.Ledger.RemoveUser:output_type -> holdfast.v1.CommandResult
+	22,  // 510: holdfast.v1.Ledger.AddToken:output_type -> holdfast.v1.CommandResult
+	22,  // 511: holdfast.v1.Ledger.RemoveToken:output_type -> holdfast.v1.CommandResult
+	22,  // 512: holdfast.v1.Ledger.Reserve:output_type -> holdfast.v1.CommandResult
+	22,  // 513: holdfast.v1.Ledger.Confirm:output_type -> holdfast.v1.CommandResult
+	22,  // 514: holdfast.v1.Ledger.Deduct:output_type -> holdfast.v1.CommandResult
+	22,  // 515: holdfast.v1.Ledger.Release:output_type -> holdfast.v1.CommandResult
+	22,  // 516: holdfast.v1.Ledger.DeductNow:output_type -> holdfast.v1.CommandResult
+	22,  // 517: holdfast.v1.Ledger.Cancel:output_type -> holdfast.v1.CommandResult
+	22,  // 518: holdfast.v1.Ledger.Extend:output_type -> holdfast.v1.CommandResult
+	22,  // 519: holdfast.v1.Ledger.ReturnOrder:output_type -> holdfast.v1.CommandResult
+	67,  // 520: holdfast.v1.Ledger.Execute:output_type -> holdfast.v1.ExecuteResponse
+	69,  // 521: holdfast.v1.Ledger.GetStock:output_type -> holdfast.v1.GetStockResponse
+	72,  // 522: holdfast.v1.Ledger.BatchGetStock:output_type -> holdfast.v1.BatchGetStockResponse
+	77,  // 523: holdfast.v1.Ledger.SumStock:output_type -> holdfast.v1.SumStockResponse
+	79,  // 524: holdfast.v1.Ledger.GetAvailability:output_type -> holdfast.v1.GetAvailabilityResponse
+	82,  // 525: holdfast.v1.Ledger.CheckStock:output_type -> holdfast.v1.CheckStockResponse
+	84,  // 526: holdfast.v1.Ledger.ListStock:output_type -> holdfast.v1.ListStockResponse
+	87,  // 527: holdfast.v1.Ledger.ListWaitingAdjustments:output_type -> holdfast.v1.ListWaitingAdjustmentsResponse
+	90,  // 528: holdfast.v1.Ledger.GetItem:output_type -> holdfast.v1.GetItemResponse
+	92,  // 529: holdfast.v1.Ledger.BatchGetItems:output_type -> holdfast.v1.BatchGetItemsResponse
+	94,  // 530: holdfast.v1.Ledger.SearchItems:output_type -> holdfast.v1.SearchItemsResponse
+	97,  // 531: holdfast.v1.Ledger.GetWarehouse:output_type -> holdfast.v1.GetWarehouseResponse
+	99,  // 532: holdfast.v1.Ledger.ListWarehouses:output_type -> holdfast.v1.ListWarehousesResponse
+	102, // 533: holdfast.v1.Ledger.ListQuotas:output_type -> holdfast.v1.ListQuotasResponse
+	105, // 534: holdfast.v1.Ledger.ListLots:output_type -> holdfast.v1.ListLotsResponse
+	108, // 535: holdfast.v1.Ledger.ListLotStock:output_type -> holdfast.v1.ListLotStockResponse
+	110, // 536: holdfast.v1.Ledger.TraceLot:output_type -> holdfast.v1.TraceLotResponse
+	113, // 537: holdfast.v1.Ledger.ListUnverifiedStock:output_type -> holdfast.v1.ListUnverifiedStockResponse
+	116, // 538: holdfast.v1.Ledger.ListPools:output_type -> holdfast.v1.ListPoolsResponse
+	120, // 539: holdfast.v1.Ledger.GetTransfer:output_type -> holdfast.v1.GetTransferResponse
+	122, // 540: holdfast.v1.Ledger.ListTransfers:output_type -> holdfast.v1.ListTransfersResponse
+	128, // 541: holdfast.v1.Ledger.GetCount:output_type -> holdfast.v1.GetCountResponse
+	130, // 542: holdfast.v1.Ledger.ListCounts:output_type -> holdfast.v1.ListCountsResponse
+	132, // 543: holdfast.v1.Ledger.ListCountLines:output_type -> holdfast.v1.ListCountLinesResponse
+	142, // 544: holdfast.v1.Ledger.GetOrder:output_type -> holdfast.v1.GetOrderResponse
+	144, // 545: holdfast.v1.Ledger.ListOrders:output_type -> holdfast.v1.ListOrdersResponse
+	135, // 546: holdfast.v1.Ledger.GetSettings:output_type -> holdfast.v1.GetSettingsResponse
+	138, // 547: holdfast.v1.Ledger.Identify:output_type -> holdfast.v1.IdentifyResponse
+	140, // 548: holdfast.v1.Ledger.ListUsers:output_type -> holdfast.v1.ListUsersResponse
+	147, // 549: holdfast.v1.Ledger.ListHistory:output_type -> holdfast.v1.ListHistoryResponse
+	151, // 550: holdfast.v1.Ledger.SumHistory:output_type -> holdfast.v1.SumHistoryResponse
+	154, // 551: holdfast.v1.Ledger.ListPastStock:output_type -> holdfast.v1.ListPastStockResponse
+	163, // 552: holdfast.v1.Ledger.GetReport:output_type -> holdfast.v1.GetReportResponse
+	166, // 553: holdfast.v1.Ledger.Watch:output_type -> holdfast.v1.WatchEvent
+	481, // [481:554] is the sub-list for method output_type
+	408, // [408:481] is the sub-list for method input_type
+	408, // [408:408] is the sub-list for extension type_name
+	408, // [408:408] is the sub-list for extension extendee
+	0,   // [0:408] is the sub-list for field type_name
 }
 
 func init() { file_holdfast_v1_ledger_proto_init() }

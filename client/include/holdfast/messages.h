@@ -237,8 +237,8 @@ typedef struct hf_v1_history_row {
     int64_t short_dated_change;
     int64_t short_dated_after;
     bool has_from_outside;
-    /* TRANSFER_IN: true for a supplier's delivery, false for units from a warehouse. Absent
-     * before ledger version 7. */
+    /* TRANSFER_IN, LOST: true for a supplier's delivery, false for units from a warehouse.
+     * Absent before ledger version 7, and in a LOST row before version 8. */
     bool from_outside;
 } hf_v1_history_row;
 
@@ -1023,13 +1023,28 @@ typedef struct hf_v1_movement_summary {
     int64_t adjustments;
     int64_t counts; /* corrections by counts */
     int64_t sets; /* corrections by SetStock and imports */
-    int64_t offsets; /* corrections that offset late movements, or undo imports */
+    /* Corrections that undo imports, or offset late movements. With by_occurred, an offset is
+     * instead part of the count or set that included the movement, if the history shows which
+     * that was. */
+    int64_t offsets;
     int64_t closing;
     size_t reasons_count;
     const hf_v1_reason_units *const *reasons; /* the parts of `adjustments`, by reason */
     /* Stock levels for which the history does not show whether a correction belongs to the
      * period: 0 or 1 in a row. */
     uint64_t estimated_levels;
+    /* Units that left this stock level and were written off in transit. They are positive, and
+     * not part of the sum. A supplier's lost delivery is included only if it was booked before
+     * ledger version 8. */
+    int64_t lost_in_transit;
+    /* With cut_off: the part of the changes that occurred before the period, and that the cut-
+     * off moved into it. */
+    int64_t late_added;
+    int64_t late_removed; /* 0 or negative */
+    /* With cut_off: stock levels whose figures can change even after the cut-off, because they
+     * depend on purged history, or on a correction from before ledger version 8. 0 or 1 in a
+     * row. */
+    uint64_t provisional_levels;
 } hf_v1_movement_summary;
 
 /* The figures of a SKU in the selected warehouses, of a stock level, or of a count. */
@@ -1109,6 +1124,11 @@ typedef struct hf_v1_get_report_response {
     /* The first page of STOCK without a warehouse: `totals` for each warehouse, up to the 5,000
      * with the lowest numbers. */
     const hf_v1_report_row *const *warehouse_totals;
+    /* With cut_off: the cut-off has passed, and no stock level of this reply is provisional. A
+     * report is final if all of its pages are. */
+    bool is_final;
+    /* With cut_off: when the cut-off passes. Absent if it had passed in the state that was read. */
+    int64_t final_at_ms;
 } hf_v1_get_report_response;
 
 /* End of generated code */
@@ -1593,6 +1613,10 @@ typedef struct hf_v1_get_report_request {
      * a request, and accepts a node's state of any age. MOVEMENTS keeps no results. */
     int64_t max_age_ms;
     bool totals_only; /* MOVEMENTS: return `totals` and row_count, and no rows */
+    /* MOVEMENTS with by_occurred: a change counts when it occurred, but at most this long before
+     * it was booked. A period is then final once this time has passed since its end. At most
+     * 3,660 days; use the same value for every period. */
+    int64_t cut_off_ms;
 } hf_v1_get_report_request;
 
 /* Computes a report on sales, movements, reordering or counts. The first page may take seconds. */

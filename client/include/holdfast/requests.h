@@ -210,9 +210,8 @@ typedef enum hf_v1_report_kind {
     HF_V1_REPORT_KIND_OVERVIEW = 7, /* as BEST_SELLERS, and with low_stock */
     /* stock levels with units on hand at the end of the period, unranked */
     HF_V1_REPORT_KIND_STOCK = 8,
-    /* Stock levels with a quantity or a movement in the period, unranked. Each page continues
-     * the scan of the previous one. INVALID_ARGUMENT: the period begins in history that was
-     * purged. */
+    /* Stock levels with a quantity or a movement in the period, unranked. All pages describe the
+     * first page's log_index. INVALID_ARGUMENT: the period begins in history that was purged. */
     HF_V1_REPORT_KIND_MOVEMENTS = 9,
 } hf_v1_report_kind;
 
