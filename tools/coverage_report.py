@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3.15
 """Prints the line coverage of the C product code by folder, from gcovr's JSON summary. Run it as ./dev coverage.
 
 Exits with 1 if the total is below the target.

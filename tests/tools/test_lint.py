@@ -41,7 +41,7 @@ class Lint(unittest.TestCase):
     def lint(self, *arguments, **variables):
         """Returns the exit code and the names of the checks that failed."""
         environment = os.environ | {"HOLDFAST_BUILD": "build"} | variables
-        command = ["/usr/bin/python3", "-B", SOURCES / "tools/lint/lint.py", *arguments]
+        command = [shutil.which("python3.15"), "-B", SOURCES / "tools/lint/lint.py", *arguments]
         run = subprocess.run(command, cwd=self.root, env=environment, stdout=subprocess.PIPE, text=True, check=False)
         self.output = run.stdout
         return run.returncode, [line.split()[0] for line in run.stdout.splitlines() if line.endswith("  FAILED")]

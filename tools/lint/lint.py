@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3.15
 """Checks files with the formatter, the linter and the type checker of their language. Run it as ./dev lint.
 
 A check that cannot run fails. Files in exempt.txt are older than the checks, and are left out of most of them.
