@@ -3,6 +3,7 @@
 import functools
 import re
 import shutil
+import sysconfig
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -12,12 +13,20 @@ from notices import Notice
 
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 INTRODUCTION = """\
-These programs contain, or are distributed with, the libraries listed below. The libraries are unmodified builds from
-Debian. The source code of each is the Debian source package of the given name and version. For the shared libraries in
-lib/holdfast, these packages are in the file holdfast-library-sources-*.tar of the same release. You can replace such a
-library with a compatible build of your own.
+These programs contain, or are distributed with, the libraries listed below. Unless its notice says otherwise, a library
+is an unmodified build from Debian, and its source code is the Debian source package of the given name and version. For
+the shared libraries in lib/holdfast, these packages are in the file holdfast-library-sources-*.tar of the same release.
+You can replace such a library with a compatible build of your own.
 
 This file does not state the license of Holdfast itself.
+"""
+# A GCC from outside Debian installs newer copies of these, which then replace Debian's in every program.
+GCC_RUNTIME = ("libgcc_s.so.", "libstdc++.so.")
+GCC_RUNTIME_NOTICE = """\
+This library is not Debian's. It came with a separately installed GCC, and its debug information was removed. Its source
+code is part of GCC (https://gcc.gnu.org/releases.html), and is not in holdfast-library-sources-*.tar. Its license is
+the GNU GPL 3 with the GCC Runtime Library Exception, as the following notice of Debian's GCC states.
+
 """
 
 
@@ -28,9 +37,10 @@ def library_packages() -> dict[str, str]:
     return {path: package for package, path in listed}
 
 
-def package_of(library: Path) -> str:
+def package_of(library: Path) -> str | None:
+    """Returns None for a runtime library of a GCC from outside Debian."""
     package = library_packages().get(str(library.resolve()).removeprefix("/usr"))
-    if package is None:
+    if package is None and not library.name.startswith(GCC_RUNTIME):
         raise ReleaseError(
             f"{library} is not from a Debian package, so its license is unknown. Build the release on an unmodified"
             " Debian, for example with: tests/packages/fresh-clone 12 -- release"
@@ -44,22 +54,30 @@ def of_package(package: str) -> Notice:
     return Notice(source, Path("/usr/share/doc", package, "copyright").read_text())
 
 
+def source_packages(libraries: Iterable[Path]) -> set[str]:
+    return {of_package(package).source for library in libraries if (package := package_of(library))}
+
+
 class DebianLibraries:
     def __init__(self, raft_prefix: str) -> None:
         self.raft_prefix = raft_prefix
 
     def find(self, name: str) -> Path | None:
-        path = Path(run("cc", f"-print-file-name={name}").strip())
-        return path if path.is_absolute() else None
+        path = Path("/usr/lib", sysconfig.get_config_var("MULTIARCH"), name)
+        return path if path.exists() else None
 
     def is_glibc(self, library: Path) -> bool:
         return package_of(library) == "libc6"
 
     def copy(self, library: Path, target: Path) -> None:
         shutil.copyfile(library, target)
+        if package_of(library) is None:
+            run("strip", "--strip-debug", target)
 
     def notice_of(self, library: Path) -> Notice:
-        return of_package(package_of(library))
+        if package := package_of(library):
+            return of_package(package)
+        return Notice(library.resolve().name, GCC_RUNTIME_NOTICE + of_package("libstdc++6").text)
 
     def compiled_in(self) -> list[Notice]:
         """These are linked statically or compiled from headers, so ldd does not list them."""

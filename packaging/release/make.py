@@ -20,7 +20,7 @@ import library_sources
 import server_packages
 from common import IS_CLONE, SOURCES, ReleaseError, copy_sources, run, version, write_tarball
 from conda_libraries import CondaLibraries
-from debian_libraries import DebianLibraries
+from debian_libraries import DebianLibraries, source_packages
 
 CHECKSUMS = "SHA256SUMS"
 TARBALL_README = """\
@@ -113,7 +113,7 @@ def server(build: Build, output: Path, work: Path) -> None:
 
 def sources(build: Build, output: Path, work: Path) -> None:
     libraries = bundle.libraries_for(build.install(work, "/usr/local"), build.provider)
-    packages = {build.provider.notice_of(path).source for path in libraries.values()}
+    packages = source_packages(libraries.values())
     library_sources.write(output / f"holdfast-library-sources-{version()}.tar", packages, work)
 
 

@@ -116,6 +116,15 @@ class Release(harness.TestCase):
         self.assertIn("/usr/share/common-licenses/Apache-2.0", titles)
         self.assertIn("GNU LESSER GENERAL PUBLIC LICENSE", text)
 
+    def test_it_bundles_the_libstdcxx_that_the_build_loads(self):
+        used = pathlib.Path(re.search(r"libstdc\+\+\.so\.6 => (\S+)", run("ldd", harness.HOLDFASTD))[1])
+        bundled = self.unpacked / "lib/holdfast/libstdc++.so.6"
+        self.assertEqual(run("nm", "--dynamic", bundled), run("nm", "--dynamic", used))
+        text = (self.unpacked / "share/doc/holdfast/THIRD-PARTY-NOTICES").read_text()
+        self.assertIn("GCC RUNTIME LIBRARY EXCEPTION", text)
+        is_debians = f"/{used.resolve().name}\n" in run("dpkg-query", "--listfiles", "libstdc++6")
+        self.assertEqual(f"\n{used.resolve().name}\n{'=' * 79}\n\nThis library is not Debian's" in text, not is_debians)
+
     def test_the_tarball_has_a_sample_for_each_environment_file(self):
         units = "".join(unit.read_text() for unit in self.unpacked.glob("lib/systemd/system/*.service"))
         samples = [path.name for path in (self.unpacked / "share/doc/holdfastd/examples").iterdir()]

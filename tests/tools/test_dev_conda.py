@@ -56,7 +56,7 @@ class CondaCase(DevCase):
         if "conda-forge" in installed:
             self.assertEqual(installed, {"conda-forge"}, "it called sudo or apt-get install")
             return "conda"
-        self.assertIn("gcc", installed)
+        self.assertIn("meson", installed)
         return "apt"
 
     def path_without(self, *names):
@@ -94,6 +94,16 @@ class Choice(CondaCase):
         listed = (self.directory / "bin/apt-cache").read_text()
         self.write_script("bin/apt-cache", f'[ -z "$APT_CONFIG" ] || exit 0\n{listed}')
         self.assertEqual(self.provider(**UBUNTU), "conda")
+
+    def test_conda_if_apt_has_no_compiler_that_is_new_enough(self):
+        self.assertEqual(self.provider(UNAVAILABLE="clang-22"), "apt")
+        self.write_compiler("cc", "-D__GNUC__=15")
+        self.assertEqual(self.provider(UNAVAILABLE="clang-22"), "conda")
+
+    def test_a_release_with_conda_is_the_tarball(self):
+        self.write_script("bin/ninja", f'[ "$1" = -C ] || exec {shutil.which("ninja")} "$@"')
+        self.write_script("packaging/release/make.py", "import sys; print('parts:', sys.argv[3:])")
+        self.assertIn("parts: ['tarball']", self.dev("release", **CONDA)[0])
 
     def test_help_installs_nothing(self):
         output, installed = self.dev("test --help", **CONDA)
@@ -133,7 +143,7 @@ class Refusals(CondaCase):
     def test_commands_that_need_debian(self):
         for command in ("deps", "check", "lint", "format", "coverage", "package", "endurance aged"):
             self.assert_refused(command, "needs Debian", **UBUNTU)
-        for command in ("test --gate", "test --full", "release", "release tarball server"):
+        for command in ("test --gate", "test --full", "release tarball server"):
             self.assert_refused(command, "needs Debian", **UBUNTU)
 
     def test_other_systems(self):
