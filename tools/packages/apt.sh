@@ -69,6 +69,7 @@ readonly QUICK_PACKAGES=(
 # What the gate (./dev test --gate) needs in addition to the quick suite:
 readonly GATE_PACKAGES=(
     chromium
+    "$CLANG"
     clang-format-22
     clang-tidy-22
     curl
@@ -88,7 +89,6 @@ readonly GATE_PACKAGES=(
 )
 # What the full suite needs in addition to the gate:
 readonly FULL_PACKAGES=(
-    "$CLANG"
     debhelper
     fakeroot
     mariadb-client-core
