@@ -331,7 +331,7 @@ static bool option_set(const struct command_option *option, const char *value,
     case OPTION_END:
         break;
     }
-    assert(!"unknown option kind");
+    assert(false); /* unknown option kind */
     return false;
 }
 

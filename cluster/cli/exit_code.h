@@ -2,7 +2,7 @@
 #ifndef CLUSTER_EXIT_CODE_H
 #define CLUSTER_EXIT_CODE_H
 
-enum exit_code {
+enum exit_code : int {
     EXIT_CODE_DONE = 0,
     EXIT_CODE_REFUSED = 1,         /* the ledger refused the command, or a check found a problem */
     EXIT_CODE_USAGE = 2,           /* wrong usage, an invalid input file, or a local failure */

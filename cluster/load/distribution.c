@@ -73,7 +73,7 @@ uint32_t distribution_draw(const struct distribution *distribution, struct rando
     case DISTRIBUTION_HOT:
         return 0;
     }
-    assert(!"unknown distribution kind");
+    assert(false); /* unknown distribution kind */
     return 0;
 }
 

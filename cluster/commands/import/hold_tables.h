@@ -17,9 +17,9 @@ enum hold_column {
     HOLD_STATUS,
     HOLD_DELETED,
     HOLD_CHANGE, /* a value here indicates a change log, which is refused */
-    HOLD_LINE,
-    HOLD_LIST = HOLD_LINE
+    HOLD_LIST,
 };
+constexpr int HOLD_LINE = HOLD_LIST;
 enum line_column { LINE_SKU, LINE_QUANTITY, LINE_WAREHOUSE, LINE_BACKORDERED };
 /* The columns that only files from `holdfast export orders` have. */
 enum export_column {
