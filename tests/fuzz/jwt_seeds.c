@@ -12,8 +12,8 @@ void write_seeds(void)
         "\"alg\":\"RS256\",\"kid\":\"c\",\"n\":\"AAAA\",\"e\":\"AQAB\"}]}",
         "eyJhbGciOiJIUzI1NiIsImtpZCI6ImgifQ.eyJzdWIiOiJib2IifQ.AAAA",
         "eyJhbGciOiJub25lIn0.eyJzdWIiOiJib2IifQ.",
-        "{\"sub\":\"bob\",\"exp\":2000000100,\"nbf\":1999999999.5,\"iss\":\"login\","
-        "\"aud\":[\"stock\"],\"roles\":[\"tills\",\"north\"]}",
+        ("{\"sub\":\"bob\",\"exp\":2000000100,\"nbf\":1999999999.5,\"iss\":\"login\","
+         "\"aud\":[\"stock\"],\"roles\":[\"tills\",\"north\"]}"),
         "{\"sub\":\"bob\",\"exp\":2000000100,\"iss\":\"login\",\"aud\":\"stock\",\"roles\":\"a\"}",
     };
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {

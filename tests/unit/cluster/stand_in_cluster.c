@@ -78,10 +78,10 @@ static struct {
     int stalls;   /* of a remote standby */
 } stand_in_cluster = {
     .lock = PTHREAD_MUTEX_INITIALIZER,
-    .members = {{1, HF_ROLE_VOTER, "h:1", "127.0.0.1:101", true, LAST_INDEX, true, 0},
-                {2, HF_ROLE_VOTER, "h:2", "127.0.0.1:102", true, LAST_INDEX, true, 17},
-                {3, HF_ROLE_VOTER, "h:3", "", false, 9000, true, 60000},
-                {4, HF_ROLE_STANDBY, "h:4", "127.0.0.1:104", true, 4000, true, 18}},
+    .members = {{1, HF_ROLE_VOTER, "h:1", "127.0.0.1:101", true, LAST_INDEX, true, 0, false, 0},
+                {2, HF_ROLE_VOTER, "h:2", "127.0.0.1:102", true, LAST_INDEX, true, 17, false, 0},
+                {3, HF_ROLE_VOTER, "h:3", "", false, 9000, true, 60000, false, 0},
+                {4, HF_ROLE_STANDBY, "h:4", "127.0.0.1:104", true, 4000, true, 18, false, 0}},
     .count = 4,
     .leader_id = 1,
     .term = 3,

@@ -51,8 +51,8 @@ static void find_suspects(struct stock_reader *reader)
     buffer_clear(&reader->unsellable.suspects);
     for (size_t i = 0; i < names.count; i++) {
         /* A file whose rows name no lot turns out to have totals, so its dates are not enforced. */
-        bool is_tentative =
-            lots->is_tentative && i == table_file_position(file, STOCK_LOT + (int)LOT_COLUMN_EXPIRES);
+        bool is_tentative = lots->is_tentative &&
+                            i == table_file_position(file, STOCK_LOT + (int)LOT_COLUMN_EXPIRES);
         if ((table_file_is_read(file, i) && !is_tentative) ||
             column_is_ignored(&reader->import->form->choices, names.each[i])) {
             continue;

@@ -154,8 +154,8 @@ static void guards(void **state)
                                          "#N/A",
                                          "-",
                                          "Total",
-                                         "\xef\xbc\x9d"
-                                         "1"};
+                                         ("\xef\xbc\x9d"
+                                          "1")};
     static const char *const plain[] = {"", "A-5", "'tis", "'", "0012", "a=1", "#1"};
     for (size_t i = 0; i < sizeof needed / sizeof *needed; i++) {
         char guarded[32];

@@ -61,7 +61,7 @@ static void percentiles_are_within_one_percent_of_the_sorted_values(void **state
         }
         qsort(values, COUNT, sizeof *values, compare_values);
         for (size_t i = 0; i < sizeof percents / sizeof *percents; i++) {
-            size_t rank = (size_t)ceil(COUNT * percents[i] / 100);
+            size_t rank = (size_t)ceil((double)COUNT * percents[i] / 100);
             uint64_t exact = values[rank - 1];
             uint64_t said = histogram_percentile_ns(histogram, percents[i]);
             assert_true(said >= exact);

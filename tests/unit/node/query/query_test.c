@@ -492,7 +492,7 @@ static struct buffer request_of(size_t i, bool stale, uint64_t min_log_index)
         append_field(&request, kinds[i].is_nested ? buffer_bytes(&nested) : BYTES_LITERAL("id"));
     }
     if (stale) {
-        append_varint(&request, kinds[i].consistency << 3);
+        append_varint(&request, (uint64_t)kinds[i].consistency << 3);
         append_varint(&request, 1);
     }
     append_varint(&request, 10 << 3);
