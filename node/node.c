@@ -109,7 +109,7 @@ static bool start_sibling_check(struct node *node, struct error *error)
         .callers = node->access.callers,
         .cluster_id = core_cluster_id(node->core),
         .predecessor_id = data_directory_predecessor(core_directory(node->core)),
-        .recovered_ms = core_timeline(node->core)->ancestors[0].left_ms,
+        .ancestry = ancestry_of(node->core),
         .peer_address = node->options->advertise_peer != NULL ? node->options->advertise_peer
                                                               : core_address(node->core),
         .is_replacement = node->peers.fence.is_replacement,

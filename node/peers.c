@@ -21,6 +21,7 @@
 #include "core/membership/members.h"
 #include "fatal.h"
 #include "join/rejection.h"
+#include "recovery/ancestry.h"
 #include "requests/cluster_guard.h"
 
 /* How long a node waits for an incoming peer connection before it logs an error. Peers retry once a
@@ -169,18 +170,7 @@ static struct fence_sighting sighting_of(const struct peers *peers,
  * if it comes from a trial restore, which replaces no cluster. */
 static struct ancestry on_recall_ancestry(void *context)
 {
-    static_assert(TIMELINE_ANCESTORS <= ANCESTRY_CLUSTERS, "a hello has all ancestors");
-    const struct core *core = ((const struct peers *)context)->core;
-    const struct ledger_timeline *timeline = core_timeline(core);
-    struct ancestry ancestry = {0};
-    if (timeline->id == core_cluster_id(core) && timeline->purpose == TIMELINE_SERVICE &&
-        timeline->ancestor_count > 0) {
-        ancestry.recovered_ms = timeline->ancestors[0].left_ms;
-        for (; ancestry.count < timeline->ancestor_count; ancestry.count++) {
-            ancestry.cluster_ids[ancestry.count] = timeline->ancestors[ancestry.count].id;
-        }
-    }
-    return ancestry;
+    return ancestry_of(((const struct peers *)context)->core);
 }
 
 static void on_met_predecessor(void *context, const struct transport_relative *node)

@@ -13,13 +13,17 @@
 
 /* A checking node's refusals have this metadata, with the value "CLUSTER.PREDECESSOR". */
 #define METADATA_CHECKING "holdfast-checking"
-/* The status of a recovered cluster has the time of its recovery as metadata, and the ids of the
- * members that have never connected, each in brackets. */
+/* Those refusals and the status of a recovered cluster list the ids of its ancestors. */
+#define METADATA_ANCESTORS "holdfast-ancestors"
+/* That status also has the time of the recovery, and lists the members that have never connected.
+ */
 #define METADATA_RECOVERED "holdfast-recovered-ms"
 #define METADATA_UNJOINED  "holdfast-unjoined"
-#define UNJOINED_FORMAT    "[%" PRIu64 "]"
-#define TIMEOUT_MS         5000
-#define INTERVAL_MS        250
+/* Any node's status lists the successor whose fence an operator has lifted. */
+#define METADATA_LIFTED "holdfast-lifted"
+#define ITEM_FORMAT     "[%" PRIu64 "]"
+#define TIMEOUT_MS      5000
+#define INTERVAL_MS     250
 
 /* ---- answers ---- */
 
@@ -28,24 +32,42 @@ static uint64_t parse_id(const char *text)
     return strtoull(text, NULL, 16);
 }
 
+static bool lists(const struct rpc_outcome *outcome, const char *name, uint64_t id)
+{
+    const char *list = rpc_outcome_metadata(outcome, name);
+    char item[sizeof "[18446744073709551615]"];
+    snprintf(item, sizeof item, ITEM_FORMAT, id);
+    return list != nullptr && strstr(list, item) != nullptr;
+}
+
+static bool has_ancestor(const struct sibling_check_config *own, uint64_t cluster_id)
+{
+    bool is_found = cluster_id == own->predecessor_id;
+    for (size_t i = 0; i < own->ancestry.count; i++) {
+        is_found |= cluster_id == own->ancestry.cluster_ids[i];
+    }
+    return is_found;
+}
+
 /* Restores of an archive descend from each other if the archiver has seen the first. A drill may
  * run beside its predecessor. */
 static bool is_sibling(const struct sibling_check_config *own, uint64_t cluster_id,
-                       uint64_t predecessor_id)
+                       uint64_t predecessor_id, const struct rpc_outcome *outcome)
 {
-    if (cluster_id == own->predecessor_id) {
-        return predecessor_id != 0 && own->is_replacement;
+    if (predecessor_id == 0 || cluster_id == own->cluster_id) {
+        return false;
     }
-    return cluster_id != own->cluster_id &&
-           (predecessor_id == own->predecessor_id || predecessor_id == own->cluster_id);
-}
-
-static bool has_joined(const struct rpc_outcome *outcome, uint64_t member_id)
-{
-    const char *unjoined = rpc_outcome_metadata(outcome, METADATA_UNJOINED);
-    char item[sizeof "[18446744073709551615]"];
-    snprintf(item, sizeof item, UNJOINED_FORMAT, member_id);
-    return unjoined == NULL || strstr(unjoined, item) == NULL;
+    if (cluster_id == own->predecessor_id) {
+        return own->is_replacement;
+    }
+    bool is_related = has_ancestor(own, cluster_id) || has_ancestor(own, predecessor_id) ||
+                      predecessor_id == own->cluster_id ||
+                      lists(outcome, METADATA_ANCESTORS, own->cluster_id) ||
+                      lists(outcome, METADATA_ANCESTORS, own->predecessor_id);
+    for (size_t i = 0; i < own->ancestry.count; i++) {
+        is_related |= lists(outcome, METADATA_ANCESTORS, own->ancestry.cluster_ids[i]);
+    }
+    return is_related;
 }
 
 /* Returns true if the answering node will dial this node and fence itself, as after a repeated
@@ -57,12 +79,14 @@ static bool will_be_fenced(const struct sibling_check_config *own,
 {
     const char *recovered = rpc_outcome_metadata(outcome, METADATA_RECOVERED);
     int64_t recovered_ms = recovered != NULL ? strtoll(recovered, NULL, 10) : 0;
-    bool is_later = parse_id(sibling->cluster_id) == own->predecessor_id ||
-                    (recovered_ms > 0 && own->recovered_ms > recovered_ms);
+    bool is_later = has_ancestor(own, parse_id(sibling->cluster_id)) ||
+                    (recovered_ms > 0 && own->ancestry.recovered_ms > recovered_ms &&
+                     !lists(outcome, METADATA_ANCESTORS, own->cluster_id));
     bool is_dialed = false;
     for (size_t i = 0; i < sibling->n_members; i++) {
         const Holdfast__V1__Member *member = sibling->members[i];
-        is_dialed |= has_joined(outcome, member->node_id) && member->node_id != sibling->node_id &&
+        is_dialed |= !lists(outcome, METADATA_UNJOINED, member->node_id) &&
+                     member->node_id != sibling->node_id &&
                      strcmp(member->peer_address, own->peer_address) == 0;
     }
     return is_dialed && own->is_replacement && is_later;
@@ -78,17 +102,23 @@ static void read_status(struct sibling_probe *probe, const struct rpc_outcome *o
         return;
     }
     uint64_t cluster_id = parse_id(status->cluster_id);
-    if (is_sibling(own, cluster_id, parse_id(status->predecessor_cluster_id)) && !status->fenced &&
-        status->removed_index == 0 && !will_be_fenced(own, status, outcome)) {
+    /* A node whose fence was lifted never accepts the same successor again. */
+    bool competes =
+        lists(outcome, METADATA_LIFTED, own->cluster_id) ||
+        (is_sibling(own, cluster_id, parse_id(status->predecessor_cluster_id), outcome) &&
+         !will_be_fenced(own, status, outcome));
+    if (competes && !status->fenced && status->removed_index == 0) {
         probe->sibling_id = cluster_id;
     }
     holdfast__v1__status_response__free_unpacked(status, NULL);
 }
 
-static void read_checking(struct sibling_probe *probe, const char *ids)
+static void read_checking(struct sibling_probe *probe, const char *ids,
+                          const struct rpc_outcome *outcome)
 {
     const char *dot = strchr(ids, '.');
-    if (dot != NULL && is_sibling(&probe->owner->config, parse_id(ids), parse_id(dot + 1))) {
+    if (dot != NULL &&
+        is_sibling(&probe->owner->config, parse_id(ids), parse_id(dot + 1), outcome)) {
         probe->sibling_id = parse_id(ids);
         probe->is_checking = true;
     }
@@ -106,7 +136,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
     if (outcome->status == RPC_OK) {
         read_status(probe, outcome);
     } else if (checking != NULL) {
-        read_checking(probe, checking);
+        read_checking(probe, checking, outcome);
     } else if (!outcome->answered || outcome->status != RPC_UNAVAILABLE) {
         /* An empty node, and one that has yielded, answer UNAVAILABLE. */
         error_set(&probe->problem, "%s", outcome->message);
@@ -215,7 +245,7 @@ static void yield_to(struct sibling_check *check, const struct sibling_probe *wi
     check->state = SIBLING_CHECK_YIELDED;
     check->yielded_to_id = winner->sibling_id;
     error_set(&check->refusal,
-              "this node does not serve, because cluster %016" PRIx64 " at %s was recovered from "
+              "this node does not serve, because cluster %016" PRIx64 " at %s is a copy of "
               "the same ledger, and both would sell the same units. To join it, stop this node, "
               "empty its data directory, start it, and run `holdfast cluster add ID PEER_ADDRESS "
               "--node %s` with an unused id. To serve from this directory instead, stop that "
@@ -269,25 +299,44 @@ void sibling_check_upkeep(struct sibling_check *check)
     }
 }
 
-void sibling_check_describe(struct rpc_call *status_call, const struct core *core)
+/* ---- what other nodes see ---- */
+
+static void set_list(struct rpc_call *call, const char *name, const uint64_t *ids, size_t count)
 {
+    struct buffer list = {};
+    for (size_t i = 0; i < count; i++) {
+        buffer_printf(&list, ITEM_FORMAT, ids[i]);
+    }
+    if (count > 0) {
+        buffer_append(&list, "", 1);
+        rpc_call_set_metadata(call, name, (const char *)list.data);
+    }
+    buffer_free(&list);
+}
+
+void sibling_check_describe(struct rpc_call *status_call, const struct core *core,
+                            const struct fence *fence)
+{
+    set_list(status_call, METADATA_LIFTED, &fence->successor_id, fence->is_lifted ? 1 : 0);
+    const struct ancestry ancestry = ancestry_of(core);
+    if (ancestry.count == 0) {
+        return;
+    }
+    set_list(status_call, METADATA_ANCESTORS, ancestry.cluster_ids, ancestry.count);
     char time[sizeof "-9223372036854775808"];
-    snprintf(time, sizeof time, "%" PRId64, core_timeline(core)->ancestors[0].left_ms);
+    snprintf(time, sizeof time, "%" PRId64, ancestry.recovered_ms);
     rpc_call_set_metadata(status_call, METADATA_RECOVERED, time);
 
     struct replica_member members[LIMIT_NODES];
     size_t count = replica_members(core_replica(core), members, LIMIT_NODES);
-    struct buffer unjoined = {0};
+    uint64_t unjoined[LIMIT_NODES];
+    size_t unjoined_count = 0;
     for (size_t i = 0; i < count; i++) {
         if (!core_has_joined(core, members[i].id)) {
-            buffer_printf(&unjoined, UNJOINED_FORMAT, members[i].id);
+            unjoined[unjoined_count++] = members[i].id;
         }
     }
-    if (unjoined.len > 0) {
-        buffer_append(&unjoined, "", 1);
-        rpc_call_set_metadata(status_call, METADATA_UNJOINED, (const char *)unjoined.data);
-    }
-    buffer_free(&unjoined);
+    set_list(status_call, METADATA_UNJOINED, unjoined, unjoined_count);
 }
 
 bool sibling_check_admits(const struct sibling_check *check, struct rpc_call *call,
@@ -301,6 +350,8 @@ bool sibling_check_admits(const struct sibling_check *check, struct rpc_call *ca
         snprintf(ids, sizeof ids, "%016" PRIx64 ".%016" PRIx64, check->config.cluster_id,
                  check->config.predecessor_id);
         rpc_call_set_metadata(call, METADATA_CHECKING, ids);
+        set_list(call, METADATA_ANCESTORS, check->config.ancestry.cluster_ids,
+                 check->config.ancestry.count);
     }
     denial->status = RPC_UNAVAILABLE;
     denial->why = check->refusal;

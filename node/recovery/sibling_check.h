@@ -2,8 +2,8 @@
  * sibling_check.h - lets only one of several recoveries of the same cluster serve.
  *
  * Each restore creates a cluster, so a backup that is restored on every machine would sell each
- * unit several times. Two recovered clusters are siblings if they have the same predecessor, or if
- * one is the other's predecessor. Before a provisional cluster (provisional.h) serves, its node
+ * unit several times. Two recovered clusters are siblings if they share an ancestor, or if one is
+ * an ancestor of the other. Before a provisional cluster (provisional.h) serves, its node
  * asks each --join address for its status:
  *
  *   CHECKING ── no sibling, or only ones that this cluster replaces ──► PASSED
@@ -25,8 +25,10 @@
 #include <uv.h>
 
 #include "access/callers.h"
+#include "ancestry.h"
 #include "config/options.h"
 #include "core/core.h"
+#include "fence.h"
 #include "rpc/server.h"
 
 enum sibling_check_state {
@@ -42,7 +44,7 @@ struct sibling_check_config {
     const struct callers *callers; /* has the admin token; NULL if access control is off */
     uint64_t cluster_id;
     uint64_t predecessor_id;
-    int64_t recovered_ms;     /* the time of this cluster's recovery */
+    struct ancestry ancestry;
     const char *peer_address; /* at which other nodes reach this one */
     bool is_replacement;      /* this cluster fences earlier ones */
 };
@@ -79,8 +81,9 @@ struct sibling_check {
                                        struct error *error);
 /* Sends the calls that are due, and updates `state`. Call it periodically. */
 void sibling_check_upkeep(struct sibling_check *check);
-/* Adds what a sibling needs to know to the status of a recovered cluster. */
-void sibling_check_describe(struct rpc_call *status_call, const struct core *core);
+/* Adds what a sibling needs to know to a node's status. */
+void sibling_check_describe(struct rpc_call *status_call, const struct core *core,
+                            const struct fence *fence);
 /* Returns false, and sets `denial`, for a method of a node that has not passed. The refusal may
  * name clusters, so authenticate the call first. */
 bool sibling_check_admits(const struct sibling_check *check, struct rpc_call *call,

@@ -97,8 +97,8 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     if (timeline->id == core_cluster_id(peers->core)) {
         response.branch_index = timeline->branch_index;
         response.timeline_start_index = timeline->start_index;
-        sibling_check_describe(call, peers->core);
     }
+    sibling_check_describe(call, peers->core, &peers->fence);
     response.remote = cluster_is_remote(peers);
     response.node_id = peers->options->id;
     response.version = (char *)(uintptr_t)HOLDFAST_VERSION;

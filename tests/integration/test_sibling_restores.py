@@ -218,6 +218,54 @@ class Siblings(SiblingCase):
             node.kill()
         self.assertEqual([self.start_and_decide([node]) for node in (second, first)], [[second], []])
 
+    def test_restores_that_share_only_an_earlier_ancestor(self):
+        """Each machine has recovered twice. The clusters in between are gone."""
+        first, second, _ = self.nodes
+        original = self.backup
+        for node in (first, second):
+            self.backup = original
+            self.restore_on([node])
+            self.start_and_decide([node])
+            self.backup = original.with_name(f"later-{self.nodes.index(node)}")
+            self.verb("backup", self.backup, node=node)
+            node.kill()
+            self.restore_on([node])
+        for order in ((first, second), (second, first)):
+            self.assertEqual([self.start_and_decide([node]) for node in order], [[order[0]], []])
+            for node in order:
+                node.kill()
+        for node in (first, second):  # both are still checking when they meet
+            node.told[-1] += f",{self.silent_address()}"
+        self.assertEqual(len(self.start_and_decide([first, second])), 1)
+
+    def check_yields_after_unfence(self, successor, fenced):
+        self.assertEqual(self.start_and_decide([successor]), [successor])
+        self.wait_fenced(fenced)
+        successor.kill()
+        self.attempt("cluster", "unfence", node=fenced[0])  # it may also report the member that is down
+        self.assertFalse(any(status(node).fenced for node in fenced))
+        self.assertEqual(self.start_and_decide([successor]), [])
+        self.verb("stock", "get", "MUG", node=fenced[0])
+
+        # The lifted fence does not keep another restore from replacing that cluster.
+        successor.kill()
+        self.restore_on([successor])
+        self.assertEqual(self.start_and_decide([successor]), [successor])
+        self.wait_fenced(fenced)
+
+    def test_a_restore_yields_to_the_earlier_one_whose_fence_was_lifted(self):
+        first, others = self.grow_first_restore()
+        self.restore_on([first])
+        self.check_yields_after_unfence(first, others)
+
+    def test_a_restore_yields_to_the_original_cluster_whose_fence_was_lifted(self):
+        first, *others = self.nodes
+        self.restore_on([first])
+        for node in others:
+            node.data = node.data.with_name(f"{node.data.name}-lost")
+            node.start()
+        self.check_yields_after_unfence(first, others)
+
     def grow_first_restore(self, *options):
         first, *others = self.nodes
         self.restore_on([first], *REPLACE, *options)
