@@ -165,6 +165,12 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
             run, "stock " STOCK_KEY_FORMAT ": a version 1 record has fields of ledger version 2",
             STOCK_KEY_ARGUMENTS(level));
     }
+    if (stock->observed.last_count_ms > stock_observed_ms(stock) ||
+        (stock->observed.last_count_ms != 0 && run->has_clock &&
+         !version_has(run->clock.ledger_version, FEATURE_REPORT_TIMES))) {
+        audit_violation(run, "stock " STOCK_KEY_FORMAT ": the time of its last count is invalid",
+                        STOCK_KEY_ARGUMENTS(level));
+    }
     if (run->has_clock && stock->last_index > run->clock.last_index) {
         audit_violation(run,
                         "stock " STOCK_KEY_FORMAT ": changed at index %" PRIu64
@@ -368,6 +374,25 @@ static void check_dated(struct audit_run *run, struct level_totals *total, struc
     *last = (struct row_link){(int64_t)at.index, at.sub};
 }
 
+/* Checks the members that ledger version 8 stores for reports. */
+static void check_report_times(struct audit_run *run, struct stock_key level, uint64_t index,
+                               const struct history_record *row)
+{
+    int64_t latest_ms = larger(row->report_ms, row->details.last_count_ms);
+    bool uses_any = latest_ms != 0 || (row->op == HISTORY_LOST && row->origin != ORIGIN_UNKNOWN);
+    bool is_destroyed = row->op == HISTORY_RETURN || row->op == HISTORY_TRANSFER_IN ||
+                        row->op == HISTORY_WRITE_OFF || row->op == HISTORY_LOST;
+    bool may_have_time = row->op == HISTORY_CORRECTION || (is_destroyed && row->occurred_ms == 0);
+    if (latest_ms > row->time_ms || (row->report_ms != 0 && !may_have_time) ||
+        (uses_any && run->has_clock &&
+         !version_has(run->clock.ledger_version, FEATURE_REPORT_TIMES))) {
+        audit_violation(run,
+                        "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64
+                        " has an invalid time or origin for reports",
+                        STOCK_KEY_ARGUMENTS(level), index);
+    }
+}
+
 /* Checks that the stock level links to its last dated row. The link cannot be checked if no
  * dated row remains and older rows may have been purged. */
 static void check_last_dated(struct audit_run *run, const struct level_totals *total,
@@ -427,6 +452,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     }
     check_history_row(run, &run->total, level, index, &row);
     check_dated(run, &run->total, level, at, &row);
+    check_report_times(run, level, index, &row);
     return true;
 }
 

@@ -144,12 +144,14 @@ static const struct sparse_number numbers[] = {
     QUANTITY(blocked_after),
     QUANTITY(short_dated_before),
     QUANTITY(short_dated_after),
+    {AT(report_ms), 0, LIMIT_DUE_MS},
 };
 
 static const struct sparse_number details[] = {
     QUANTITY(details.shortfall_before),
     QUANTITY(details.shortfall_after),
     {AT(details.previous_basis_ms), 0, LIMIT_DUE_MS},
+    {AT(details.last_count_ms), 0, LIMIT_DUE_MS},
 };
 
 static const size_t texts[] = {
@@ -209,7 +211,10 @@ static inline void read_header(struct reader *in, struct history_record *row)
     row->forced = (flags & ROW_FORCED) != 0;
     row->had_only_quota_units = (flags & ROW_ONLY_QUOTA_UNITS) != 0;
     row->origin = (flags >> ROW_ORIGIN_SHIFT) & 3;
-    in->failed |= row->origin > (row->op == HISTORY_TRANSFER_IN ? ORIGIN_OUTSIDE : ORIGIN_UNKNOWN);
+    if (row->origin != ORIGIN_UNKNOWN) {
+        in->failed |= row->origin > ORIGIN_OUTSIDE ||
+                      (row->op != HISTORY_TRANSFER_IN && row->op != HISTORY_LOST);
+    }
     if ((flags & ROW_SIGNED_DETAILS) != 0) {
         row->details.is_stored = true;
         sparse_read(in, row, details, SPARSE_COUNT(details));

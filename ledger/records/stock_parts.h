@@ -17,7 +17,7 @@
     X(net_of, 0, NET_OF_ALL)                                                                       \
     X(import, 0, INT64_MAX) X(shortfall, 0, LIMIT_QUANTITY) X(shortfall_ms, 0, LIMIT_TIME_MS)
 
-/* The "extension": the members that ledger version 5 added. As above, each entry is X(member,
+/* The "extension": the members from ledger version 5 on. As above, each entry is X(member,
  * minimum, maximum). */
 #define OBSERVED_EXTENSION_NUMBERS(X)                                                              \
     X(orders_until_ms, 0, LIMIT_TIME_MS)                                                           \
@@ -33,7 +33,8 @@
     X(shortfall_offset_ms, 0, LIMIT_TIME_MS)                                                       \
     X(unnamed_units, 0, LIMIT_QUANTITY)                                                            \
     X(omitted_units, 0, LIMIT_QUANTITY)                                                            \
-    X(overlap_units, 0, LIMIT_QUANTITY) X(min_shelf_life_ms, 0, LIMIT_SHELF_LIFE_MS)
+    X(overlap_units, 0, LIMIT_QUANTITY)                                                            \
+    X(min_shelf_life_ms, 0, LIMIT_SHELF_LIFE_MS) X(last_count_ms, 0, LIMIT_TIME_MS)
 #define OBSERVED_MARK_NUMBERS(name, X)                                                             \
     X(marks[STOCK_MARK_##name].hidden, -LIMIT_QUANTITY, LIMIT_QUANTITY)                            \
     X(marks[STOCK_MARK_##name].assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY)                           \

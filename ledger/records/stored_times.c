@@ -29,6 +29,7 @@ static void convert_observed(const struct time_record *times, conversion convert
     observed->stale_ms = convert(times, observed->stale_ms);
     observed->skipped_ms = convert(times, observed->skipped_ms);
     observed->assumed_ms = convert(times, observed->assumed_ms);
+    observed->last_count_ms = convert(times, observed->last_count_ms);
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
         observed->marks[i].stated_ms = convert(times, observed->marks[i].stated_ms);
     }
@@ -81,7 +82,9 @@ static void convert_history(const struct time_record *times, conversion convert,
     record->time_ms = convert(times, record->time_ms);
     record->occurred_ms = convert(times, record->occurred_ms);
     record->details.previous_basis_ms = convert(times, record->details.previous_basis_ms);
+    record->details.last_count_ms = convert(times, record->details.last_count_ms);
     record->confirmed_ms = convert(times, record->confirmed_ms);
+    record->report_ms = convert(times, record->report_ms);
 }
 
 bool stored_history_decode(const struct time_record *times, struct bytes value,

@@ -539,8 +539,8 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
     message->approved_by = copy_text(arena, row->approved_by);
     message->asked_by = copy_text(arena, row->asked_by);
     /* occurred_at is omitted (0) if it equals the row's time. */
-    message->occurred_at =
-        timestamp(arena, row->occurred_ms != row->time_ms ? row->occurred_ms : 0);
+    int64_t occurred_ms = history_stated_ms(row);
+    message->occurred_at = timestamp(arena, occurred_ms != row->time_ms ? occurred_ms : 0);
     message->import_id = copy_text(arena, row->import_id);
     message->forced = row->forced;
     if (row->origin != ORIGIN_UNKNOWN) {

@@ -89,12 +89,15 @@ static struct moved in_condition(int64_t units, enum ledger_condition condition)
                           .inspection = condition == LEDGER_INSPECTION ? units : 0};
 }
 
-static void discard(struct model *model, const struct booking *booking, int64_t units,
-                    struct bytes lots, bool more_follows)
+static void discard(struct model *model, const struct booking *booking, const struct origin *origin,
+                    int64_t units, struct bytes lots, bool more_follows)
 {
+    bool comes_back = origin != nullptr && origin->warehouse == booking->warehouse;
     for (int sign = 1; sign >= -1; sign -= 2) {
         struct moved by = in_condition(sign * units, LEDGER_DAMAGED);
         by.more_follows = more_follows;
+        by.report_ms = movements_destroyed_ms(model, booking->command,
+                                              comes_back ? origin->departure->first_ms : 0);
         by.lots = sign > 0 ? lots : lots_negated(model, lots);
         state_write_row(model, booking->sku, booking->warehouse,
                         sign > 0 ? booking->op : HISTORY_WRITE_OFF, by, booking->id,
@@ -221,7 +224,8 @@ static void arrive_from_source(struct model *model, struct booking booking,
     int64_t excess = excess_of(model, &booking, &origin, &comparison);
     if (excess != 0) {
         struct bytes kept = booking.by.lots;
-        discard(model, &booking, excess, lots_split(model, &kept, units - excess), excess < units);
+        discard(model, &booking, &origin, excess, lots_split(model, &kept, units - excess),
+                excess < units);
         origin.away -= take_unmatched(origin.departure, excess);
         *array_add(&model->failed) = (struct ledger_failed_line){
             booking.sku, booking.warehouse, units, units - excess, LEDGER_LIMIT_EXCEEDED};
@@ -253,7 +257,7 @@ void arrivals_arrive(struct model *model, struct booking booking, enum ledger_co
         if (origin != NULL) {
             arrivals_destroy(model, booking.command, booking.sku, origin, units);
         }
-        discard(model, &booking, units, booking.by.lots, false);
+        discard(model, &booking, origin, units, booking.by.lots, false);
     } else if (origin != NULL && model_version(model) >= 5) {
         arrive_from_source(model, booking, condition, *origin);
     } else {

@@ -89,8 +89,9 @@ static bool stock_memory_equal(const struct stock_record *a, const struct stock_
                 SAME(observed.lots_ms) && SAME(observed.lots_booked_ms) &&
                 SAME(observed.lots_counted_ms) && SAME(observed.lossy_lot_observations) &&
                 SAME(observed.unnamed_units) && SAME(observed.omitted_units) &&
-                SAME(observed.overlap_units) && SAME(observed.min_shelf_life_ms) &&
-                SAME(allowance.observed) && SAME(allowance.used) && SAME(allowance.unexplained) &&
+                SAME(observed.last_count_ms) && SAME(observed.overlap_units) &&
+                SAME(observed.min_shelf_life_ms) && SAME(allowance.observed) &&
+                SAME(allowance.used) && SAME(allowance.unexplained) &&
                 SAME(allowance.unexplained_ms) && SAME(allowance.unexplained_since_ms);
     for (int i = 0; same && i < MARKS; i++) {
         same = SAME(observed.marks[i].hidden) && SAME(observed.marks[i].assumed) &&
@@ -196,6 +197,9 @@ static bool history_row_equal(const struct history_record *a, const struct histo
                        difference) &&
            same_signed("previous_basis_ms", a->details.previous_basis_ms,
                        b->details.previous_basis_ms, difference) &&
+           same_signed("last_count_ms", a->details.last_count_ms, b->details.last_count_ms,
+                       difference) &&
+           same_signed("report_ms", a->report_ms, b->report_ms, difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
            lots_equal(a->lots, b->lots, difference) &&
            same_signed("blocked_before", a->blocked_before, b->blocked_before, difference) &&

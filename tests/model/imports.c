@@ -449,7 +449,7 @@ static void undo_level(struct model *model, const struct ledger_command *command
     struct moved by = withdrawn.by;
     by.occurred_ms = model->time_ms;
     by.details = (struct signed_details){true, before.observed.shortfall, wanted.observed.shortfall,
-                                         stock_basis_ms(&wanted)};
+                                         stock_basis_ms(&wanted), wanted.observed.last_count_ms};
     bool corrects =
         balance_has_row(by) || (model_version(model) >= 7 && details_change_shortfall(&by.details));
     bool retires = wanted.retired != before.retired;

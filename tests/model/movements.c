@@ -19,6 +19,18 @@ bool movements_is_backdated(const struct model *model, const struct ledger_comma
            (command->occurred_at_ms != 0 && command->occurred_at_ms < model->time_ms);
 }
 
+int64_t movements_destroyed_ms(const struct model *model, const struct ledger_command *command,
+                               int64_t left_ms)
+{
+    int64_t time_ms = command->occurred_at_ms;
+    if (time_ms == 0) {
+        time_ms = command->pending_since_ms;
+    }
+    return time_ms != 0 && time_ms < model->time_ms && left_ms < model->time_ms
+               ? greater(time_ms, left_ms)
+               : 0;
+}
+
 int64_t movements_after_observation(const struct stock_record *now, int64_t booked_ms)
 {
     return booked_ms + (booked_ms == stock_basis_ms(now));
@@ -104,6 +116,20 @@ static struct moved start_of_row(struct moved before, struct moved by, struct mo
                                                    : topped_up((struct moved){0}, by);
 }
 
+/* The first observation that the stock level remembers and that saw a late movement. */
+static int64_t first_to_see(const struct stock_record *now, const struct outcome *outcome)
+{
+    const int64_t known[] = {now->observed.last_count_ms, stock_observed_ms(now),
+                             stock_basis_ms(now)};
+    int64_t first_ms = 0;
+    for (int i = 0; i < 3 && outcome->effect.was_seen; i++) {
+        if (known[i] >= outcome->time_ms && (first_ms == 0 || known[i] < first_ms)) {
+            first_ms = known[i];
+        }
+    }
+    return first_ms > NEVER_OBSERVED_MS ? first_ms : 0;
+}
+
 void movements_write(struct model *model, const struct booking *booking, struct outcome *outcome)
 {
     const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
@@ -116,9 +142,13 @@ void movements_write(struct model *model, const struct booking *booking, struct 
     rows[booking->by.on_hand < 0 ? 0 : 2].lots = lots_move(model, booking, outcome);
     if (rows[0].on_hand + rows[2].on_hand != 0 ||
         now.observed.shortfall != outcome->observed.shortfall) {
-        rows[1].details =
-            (struct signed_details){true, now.observed.shortfall, outcome->observed.shortfall, 0};
+        bool names_observation = model_version(model) >= 8 && outcome->time_ms < model->time_ms;
+        rows[1].details = (struct signed_details){
+            true, now.observed.shortfall, outcome->observed.shortfall,
+            names_observation ? greater(first_to_see(&now, outcome), NEVER_OBSERVED_MS) : 0,
+            now.observed.last_count_ms};
     }
+    rows[0].report_ms = rows[2].report_ms = first_to_see(&now, outcome);
     int last = balance_has_row(rows[2]) ? 2 : 1;
     for (int i = balance_has_row(rows[0]) ? 0 : 1; i <= last; i++) {
         bool is_correction = i != 1;

@@ -287,14 +287,22 @@ static void receive(struct model *model, const struct ledger_command *command,
     result->verdict = LEDGER_OK;
 }
 
-static void lose(struct model *model, const struct ledger_command *command, uint32_t warehouse,
-                 const struct want *want, bool was_sellable)
+static void lose(struct model *model, const struct ledger_command *command,
+                 struct shipment *shipment, const struct want *want)
 {
+    bool outside = shipment->record.from_outside;
+    bool was_sellable = shipment->record.condition == 0;
+    uint32_t warehouse = outside ? shipment->record.to_warehouse : want->warehouse;
     state_change_stock(model, want->sku, warehouse, HISTORY_LOST, 0, 0, command->transfer_id,
                        command);
     struct stock *stock = state_stock(model, want->sku, warehouse);
     struct change *change = &stock->changes.items[stock->changes.count - 1];
     change->row.requested = want->quantity;
+    if (model_version(model) >= 8) {
+        change->row.origin = outside ? ORIGIN_OUTSIDE : ORIGIN_WAREHOUSE;
+        change->row.report_ms =
+            movements_destroyed_ms(model, command, line_of(shipment, want)->departure.first_ms);
+    }
     if (model_version(model) >= 6 && was_sellable &&
         unusual_is_large(model, want->quantity, change->after.on_hand + want->quantity)) {
         change->unusual = -want->quantity;
@@ -320,8 +328,7 @@ static void cancel(struct model *model, const struct ledger_command *command,
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         if (command->lost) {
-            lose(model, command, outside ? shipment->record.to_warehouse : want->warehouse, want,
-                 shipment->record.condition == 0);
+            lose(model, command, shipment, want);
             line_of(shipment, want)->lost = want->quantity;
         }
         if (!outside && command->lost) {

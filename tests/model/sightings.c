@@ -219,14 +219,19 @@ static void book(struct model *model, const struct ledger_command *command, stru
     struct stock *stock = state_stock(model, sku, warehouse);
     struct stock_record now = state_record(model, sku, warehouse);
     bool is_count = command->kind == LEDGER_POST_COUNT;
-    const struct signed_details details = {true, now.observed.shortfall,
-                                           plan->balance.observed.shortfall,
-                                           stock != NULL ? stock_basis_ms(&now) : 0};
+    const struct signed_details details = {
+        true, now.observed.shortfall, plan->balance.observed.shortfall,
+        stock != NULL ? stock_basis_ms(&now) : 0, now.observed.last_count_ms};
     bool has_row = stock == NULL || balance_has_row(plan->change) ||
                    (model_version(model) >= 7 && details_change_shortfall(&details));
     bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;
     int64_t previous_ms = stock != NULL ? stock_observed_ms(&now) : 0;
     now.observed = observed_after(sighting, plan, is_unchanged_feed_row, &now);
+    if (model_version(model) >= 8 && is_count) {
+        now.observed.last_count_ms = sighting->time_ms;
+    } else if (has_row) {
+        now.observed.last_count_ms = 0;
+    }
     now.allowance.observed = within_limit(greater(sighting->found, 0));
     if (stock != NULL && plan->signed_change != 0) {
         now.allowance.unexplained = within_limit(

@@ -440,7 +440,12 @@ void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, 
     change->row.confirmed_ms = by.confirmed_ms;
     if (model_version(model) >= 7) {
         change->row.details = by.details;
+        change->row.details.last_count_ms =
+            model_version(model) >= 8 && by.details.is_stored
+                ? greater(by.details.last_count_ms, NEVER_OBSERVED_MS)
+                : 0;
     }
+    change->row.report_ms = model_version(model) >= 8 ? by.report_ms : 0;
     change->row.on_hand_after += by.on_hand;
     change->row.reserved_after += by.reserved;
     change->row.backordered_after += by.backordered;

@@ -503,6 +503,7 @@ struct moved {
     struct bytes *line_lots;       /* of the order or transfer line, or NULL */
     bool comes_back;               /* to the stock level that the units left */
     struct signed_details details; /* ignored before version 7 */
+    int64_t report_ms;             /* ignored before version 8 */
 };
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command);
@@ -971,6 +972,9 @@ struct outcome {
 
 bool movements_is_backdated(const struct model *model, const struct ledger_command *command);
 /* A step that is booked in the millisecond of an observation counts as later than it. */
+/* When discarded or lost units count in reports; 0 for now. They left their source at left_ms. */
+int64_t movements_destroyed_ms(const struct model *model, const struct ledger_command *command,
+                               int64_t left_ms);
 int64_t movements_after_observation(const struct stock_record *now, int64_t booked_ms);
 int64_t movements_time(const struct model *model, const struct ledger_command *command,
                        struct bytes sku, uint32_t warehouse);

@@ -228,6 +228,7 @@ static void fix_observed(const struct leap *rewind, struct stock_observed *obser
     fix(rewind, &observed->stale_ms);
     fix(rewind, &observed->skipped_ms);
     fix(rewind, &observed->assumed_ms);
+    fix(rewind, &observed->last_count_ms);
     fix(rewind, &observed->lots_ms);
     fix(rewind, &observed->lots_booked_ms);
     fix(rewind, &observed->lots_counted_ms);
@@ -265,6 +266,8 @@ static void fix_change(const struct leap *rewind, struct change *change)
     fix(rewind, &change->row.occurred_ms);
     fix(rewind, &change->row.confirmed_ms);
     fix(rewind, &change->row.details.previous_basis_ms);
+    fix(rewind, &change->row.details.last_count_ms);
+    fix(rewind, &change->row.report_ms);
     fix_stock(rewind, &change->after);
 }
 

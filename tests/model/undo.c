@@ -109,6 +109,25 @@ static int64_t offset_units(const struct stock *stock, const struct imported_lev
     return units;
 }
 
+/* The time of the oldest withdrawn observation that has a row, or that a movement's row names. */
+static int64_t oldest_withdrawn_ms(const struct stock *stock, const struct imported_level *did)
+{
+    int64_t oldest_ms = stock_basis_ms(state_stock_now(stock));
+    for (uint32_t i = 0; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        if (row->occurred_ms == 0 || !observations_is_from(row, did->from)) {
+            continue;
+        }
+        int64_t named_ms = observations_corrects(row) ? 0 : row->details.previous_basis_ms;
+        if (row->op == HISTORY_SET) {
+            oldest_ms = lesser(oldest_ms, row->occurred_ms);
+        } else if (named_ms > greater(did->before.time_ms, did->before.basis_ms)) {
+            oldest_ms = lesser(oldest_ms, named_ms);
+        }
+    }
+    return oldest_ms;
+}
+
 /* Returns whether the restored stock level lacks a report that a withdrawn one had displaced, or is
  * still based on a withdrawn import. */
 static bool is_incomplete(const struct model *model, int64_t tag,
@@ -177,6 +196,7 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
     if (result.verdict != LEDGER_OK) {
         return (struct withdrawn){.verdict = result.verdict, .stock = now};
     }
+    result.by.report_ms = oldest_withdrawn_ms(stock, &chain.oldest);
     result.stock.retired = now.retired || chain.had_revived;
     result.stock.observed.stale_ms = greater(balance.observed.stale_ms, now.observed.stale_ms);
     result.stock.observed.skipped_ms = chain.skipped_ms;

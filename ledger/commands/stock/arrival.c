@@ -58,11 +58,32 @@ void ledger_count_destroyed(struct ledger *ledger, const struct ledger_command *
     limits_count_adjustment(ledger, command, source, exempt - units);
 }
 
-/* Posts discarded units as two rows: an arrival of damaged units, and their write-off. The rows
- * cancel each other, so they neither repay a shortfall nor need a time. */
-static void post_discarded(struct ledger *ledger, struct posting posting, int64_t units)
+int64_t ledger_destroyed_ms(const struct ledger *ledger, const struct ledger_command *command,
+                            int64_t left_ms)
 {
+    int64_t stated_ms =
+        command->occurred_at_ms != 0 ? command->occurred_at_ms : command->pending_since_ms;
+    if (stated_ms == 0 || !ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        return 0;
+    }
+    int64_t time_ms = larger(stated_ms, left_ms);
+    return time_ms < ledger_now_ms(ledger) ? time_ms : 0;
+}
+
+static bool is_at_source(const struct arrival *arrival)
+{
+    return arrival->source.warehouse == arrival->posting.stock->key.warehouse;
+}
+
+/* Posts discarded units as two rows: an arrival of damaged units, and their write-off. The rows
+ * cancel each other, so they repay no shortfall, and their time matters only to reports. */
+static void post_discarded(struct ledger *ledger, const struct arrival *arrival,
+                           struct posting posting, int64_t units)
+{
+    bool has_left_here = arrival->departure != nullptr && is_at_source(arrival);
+    int64_t left_ms = has_left_here ? arrival->departure->first_ms : 0;
     posting.occurred_ms = 0;
+    posting.report_ms = ledger_destroyed_ms(ledger, posting.command, left_ms);
     posting.change = (struct stock_quantities){.on_hand = units, .damaged = units};
     ledger_apply_posting(ledger, &posting);
     posting.op = HISTORY_WRITE_OFF;
@@ -75,11 +96,6 @@ static void set_units(struct arrival *arrival, int64_t units)
 {
     arrival->posting.change = (struct stock_quantities){.on_hand = units};
     condition_add_units(&arrival->posting.change, arrival->condition, units);
-}
-
-static bool is_at_source(const struct arrival *arrival)
-{
-    return arrival->source.warehouse == arrival->posting.stock->key.warehouse;
 }
 
 /* ---- matching an arrival with its departure ---- */
@@ -244,7 +260,7 @@ static int64_t discard_excess(struct ledger *ledger, struct arrival *arrival,
     struct posting discarded = *posting;
     discarded.lots = lot_list_split(ledger, &arrival->posting.lots, units - excess);
     discarded.more_follows = posting->more_follows || excess < units;
-    post_discarded(ledger, discarded, excess);
+    post_discarded(ledger, arrival, discarded, excess);
     remove_unmatched(arrival->departure, excess);
     arrival->away -= excess;
     set_units(arrival, units - excess);
@@ -340,7 +356,7 @@ void ledger_post_arrival(struct ledger *ledger, struct arrival arrival)
         if (arrival.departure != NULL) {
             ledger_count_destroyed(ledger, command, arrival.departure, arrival.source, units);
         }
-        post_discarded(ledger, arrival.posting, units);
+        post_discarded(ledger, &arrival, arrival.posting, units);
     } else if (arrival.departure == NULL) {
         post_from_outside(ledger, &arrival.posting);
     } else if (ledger_has(ledger, FEATURE_SIGNED_STOCK)) {

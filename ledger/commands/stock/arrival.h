@@ -53,6 +53,11 @@ static inline int64_t condition_units(const struct stock_record *stock,
  * written off in a second row. */
 void ledger_post_arrival(struct ledger *ledger, struct arrival arrival);
 
+/* Returns the report_ms of units that the command discards on arrival, or reports as lost. Like any
+ * other time at their source, it is raised to left_ms, when they left it. */
+int64_t ledger_destroyed_ms(const struct ledger *ledger, const struct ledger_command *command,
+                            int64_t left_ms);
+
 /* Charges discarded or lost units to the adjustment limit of `source`. Units whose departure did
  * not lower the recorded quantity are exempt. If the departure has both exempt and other units, the
  * exempt ones are assumed to be destroyed first. */

@@ -152,10 +152,27 @@ static struct stock_quantities start_of_row(struct stock_quantities before,
     return raised_for(with_physical(before, (struct stock_quantities){0}), change);
 }
 
+/* Returns the signed_details.previous_basis_ms of a movement. `stock` is the level before it. */
+static int64_t including_observation_ms(const struct ledger *ledger,
+                                        const struct stock_record *stock,
+                                        const struct movement_plan *plan)
+{
+    int64_t time_ms = plan->movement.time_ms;
+    if (!plan->movement.is_late || !ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        return 0;
+    }
+    return !plan->effect.is_included                  ? NEVER_OBSERVED_MS
+           : time_ms <= stock->observed.last_count_ms ? stock->observed.last_count_ms
+           : time_ms <= stock_observed_ms(stock)      ? stock_observed_ms(stock)
+                                                      : stock_basis_ms(stock);
+}
+
 static void write_correction(struct ledger *ledger, struct posting correction,
-                             struct stock_quantities change, struct bytes lots, int64_t time_ms)
+                             struct stock_quantities change, struct bytes lots, int64_t time_ms,
+                             int64_t observed_ms)
 {
     correction.op = HISTORY_CORRECTION;
+    correction.report_ms = observed_ms > NEVER_OBSERVED_MS ? observed_ms : 0;
     correction.lots = lots;
     correction.change = change;
     /* The history rows that have occurred_ms are linked in a chain. past.c searches that chain for
@@ -185,12 +202,15 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
             ledger_book_lots(ledger, posting, plan);
     }
     int64_t shortfall = stock->observed.shortfall;
+    int64_t observed_ms = including_observation_ms(ledger, stock, plan);
     stock->observed = plan->observed;
-    const struct signed_details details = ledger_signed_details(ledger, stock, shortfall, 0);
+    const struct signed_details details =
+        ledger_signed_details(ledger, stock, shortfall, observed_ms);
     bool is_corrected = plan->after.on_hand != before.on_hand + posting->change.on_hand;
 
     row.more_follows = true;
-    write_correction(ledger, row, quantities_subtract(start, before), lots_before, time_ms);
+    write_correction(ledger, row, quantities_subtract(start, before), lots_before, time_ms,
+                     observed_ms);
     row.more_follows =
         posting->more_follows || !quantities_are_zero(final_correction) || lots_after.len != 0;
     /* A RESERVE row gets here only if it restores a hold that was released by mistake. Such a hold
@@ -200,7 +220,7 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
     row.occurred_ms = plan->movement.is_late || restores_hold ? time_ms : 0;
     row.details = is_corrected || details_change_shortfall(&details) ? &details : NULL;
     ledger_apply_posting(ledger, &row);
-    write_correction(ledger, *posting, final_correction, lots_after, time_ms);
+    write_correction(ledger, *posting, final_correction, lots_after, time_ms, observed_ms);
 
     /* A late movement can reveal that a feed row, which seemed to agree with the ledger, in fact
      * differs. That row then supersedes pending adjustments, like any observation that corrects the

@@ -27,7 +27,7 @@ static inline bool ledger_is_backdated(const struct ledger *ledger,
     if (command == NULL || (command->occurred_at_ms | command->pending_since_ms) == 0) {
         return false;
     }
-    /* Units that are discarded on arrival never stood on a shelf, so their time does not matter. */
+    /* Units that are discarded on arrival never stood on a shelf, so no rule uses their time. */
     bool discarded_on_arrival = command->discard && command->kind != LEDGER_MARK_STOCK;
     return !discarded_on_arrival &&
            (command->pending_since_ms != 0 || command->occurred_at_ms < ledger_now_ms(ledger));

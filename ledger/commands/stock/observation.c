@@ -129,7 +129,7 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
  * - The observation is dated now. The record's counted_ms or created_ms then holds its time, and
  *   all older observations are stale.
  * - The observation needed no approval.
- * - `observed` has no import, net_of or shortfall, and uses no member added in ledger version 5. */
+ * - `observed` has no import, net_of or shortfall, and uses no member from ledger version 5 on. */
 static bool can_omit_observed_state(const struct ledger *ledger,
                                     const struct observation *observation,
                                     const struct posting *correction)
@@ -167,6 +167,9 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     correction.details = &details;
     bool needs_history_row = !quantities_are_zero(correction.change) || correction.lots.len != 0 ||
                              !slot->found || details_change_shortfall(&details);
+    if ((is_count || needs_history_row) && ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        stock->observed.last_count_ms = is_count ? observation->time_ms : 0;
+    }
     if (stock->has_lots != 0 || observation->is_by_lot) {
         ledger_observe_lots(ledger, slot, observation);
     }

@@ -228,6 +228,7 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
         stock->version++;
     }
     row.confirmed_ms = posting->confirmed_ms;
+    row.report_ms = posting->report_ms;
     if (posting->details != NULL) {
         row.details = *posting->details;
     }
@@ -341,20 +342,23 @@ void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
     update_alerts(ledger, &edit);
 }
 
-void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,
-                        bool were_sellable, const struct ledger_command *command)
+void ledger_record_lost(struct ledger *ledger, const struct posting *loss, int64_t units,
+                        bool were_sellable)
 {
-    const struct posting loss = {
-        .stock = slot, .op = HISTORY_LOST, .document = command->transfer_id, .command = command};
+    struct stock_slot *slot = loss->stock;
     struct history_record row;
-    assert(units > 0);
-    begin_row(&row, ledger, &loss);
+    assert(loss->op == HISTORY_LOST && units > 0);
+    begin_row(&row, ledger, loss);
     row.requested = units;
+    row.report_ms = loss->report_ms;
+    if (ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        row.origin = loss->from_outside ? ORIGIN_OUTSIDE : ORIGIN_WAREHOUSE;
+    }
     save_with_row(ledger, slot, &row);
     if (were_sellable && ledger_has(ledger, FEATURE_UNUSUAL_LOSSES) &&
         exceeds_unusual_thresholds(ledger, units, slot->record.on_hand + units)) {
         slot->unusual_change = -units;
-        update_alerts(ledger, &loss);
+        update_alerts(ledger, loss);
     }
 }
 

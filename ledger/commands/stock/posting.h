@@ -9,6 +9,7 @@
 #define LEDGER_COMMANDS_STOCK_POSTING_H
 
 #include "commands/stock/stock.h"
+#include "numbers.h"
 
 struct posting {
     struct stock_slot *stock;
@@ -24,6 +25,7 @@ struct posting {
      * instead of now.
      */
     int64_t occurred_ms;
+    int64_t report_ms; /* see struct history_record */
     /* confirmed_ms and `departure` are set from ledger version 5 on. */
     int64_t confirmed_ms; /* when the order was confirmed (see struct history_record) */
     /*
@@ -69,10 +71,14 @@ static inline struct signed_details ledger_signed_details(const struct ledger *l
     if (!ledger_has(ledger, FEATURE_SIGNED_HISTORY)) {
         return (struct signed_details){0};
     }
+    int64_t last_count_ms = ledger_has(ledger, FEATURE_REPORT_TIMES)
+                                ? larger(stock->observed.last_count_ms, NEVER_OBSERVED_MS)
+                                : 0;
     return (struct signed_details){.is_stored = true,
                                    .shortfall_before = before,
                                    .shortfall_after = stock->observed.shortfall,
-                                   .previous_basis_ms = previous_basis_ms};
+                                   .previous_basis_ms = previous_basis_ms,
+                                   .last_count_ms = last_count_ms};
 }
 
 /* Returns whether no quantity is negative, on_hand and reserved are within LIMIT_QUANTITY, and the
@@ -108,10 +114,10 @@ void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
  */
 void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
                          const struct ledger_command *command);
-/* Records that units of the command's transfer were lost in transit. No quantity changes, because
- * the units were not on hand in any warehouse. */
-void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,
-                        bool were_sellable, const struct ledger_command *command);
+/* Records that units of a transfer were lost in transit. `loss` changes no quantity, because the
+ * units were not on hand in any warehouse. */
+void ledger_record_lost(struct ledger *ledger, const struct posting *loss, int64_t units,
+                        bool were_sellable);
 /* Records that a forced sale took these blocked lots. */
 void ledger_record_blocked_sale(struct ledger *ledger, const struct posting *sale,
                                 struct bytes lots);

@@ -267,6 +267,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
                                               .change = withdrawal.change,
                                               .lots = withdrawal.lot_changes,
                                               .details = &details,
+                                              .report_ms = withdrawal.report_ms,
                                               .command = undo->command,
                                               .occurred_ms = ledger_now_ms(ledger)});
     } else {

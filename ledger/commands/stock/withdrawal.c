@@ -126,6 +126,7 @@ struct dated_rows {
     uint32_t capacity;
     int64_t restored_basis_ms;
     int64_t withdrawn_basis_ms;
+    int64_t oldest_withdrawn_ms; /* ignores observations that neither have a row nor offset one */
     /* The log index at which the undo was submitted for approval, or 0 if it has no approval. */
     uint64_t approved_undo_index;
     /* The next two members are sums of late movements that occurred after restored_basis_ms, but no
@@ -154,6 +155,13 @@ static bool collect_dated_row(void *context, const struct history_record *row)
     if (row->occurred_ms > rows->restored_basis_ms &&
         row->occurred_ms <= rows->withdrawn_basis_ms && row->occurred_ms < row->time_ms) {
         sum_offset_movement(rows, row);
+    }
+    if (row->op == HISTORY_SET) {
+        rows->oldest_withdrawn_ms = smaller(rows->oldest_withdrawn_ms, row->occurred_ms);
+    } else if (!history_op_is_correction(row->op) &&
+               row->details.previous_basis_ms > rows->restored_basis_ms) {
+        rows->oldest_withdrawn_ms =
+            smaller(rows->oldest_withdrawn_ms, row->details.previous_basis_ms);
     }
     if (!history_op_is_correction(row->op)) {
         rows->movements =
@@ -195,15 +203,17 @@ static bool exceeds_allowance(const struct ledger *ledger, const struct dated_ro
 }
 
 /* Computes *stock without the import: takes back all dated rows since oldest->from, and applies the
- * movements among them again. Lowers *earliest_ms to the time of the earliest such movement. */
+ * movements among them again. Lowers *earliest_ms to the time of the earliest such movement, and
+ * sets withdrawal->report_ms. */
 static enum ledger_verdict replay(struct ledger *ledger, const struct import_slot *import,
-                                  const struct stock_slot *level,
-                                  const struct imported_level *oldest, struct signed_stock *stock,
-                                  int64_t *earliest_ms)
+                                  const struct stock_slot *level, struct withdrawal *withdrawal,
+                                  struct signed_stock *stock, int64_t *earliest_ms)
 {
+    const struct imported_level *oldest = &withdrawal->oldest;
     struct dated_rows rows = {.restored_basis_ms =
                                   larger(oldest->before.basis_ms, oldest->before.time_ms),
                               .withdrawn_basis_ms = stock_basis_ms(&level->record),
+                              .oldest_withdrawn_ms = stock_basis_ms(&level->record),
                               .approved_undo_index = import->record.approved_undo_index};
     const char *refusal = ledger_visit_dated(ledger, level, oldest->from, collect_dated_row, &rows);
     *stock = signed_stock_from(quantities_subtract(stock_quantities_of(&level->record), rows.sum),
@@ -214,6 +224,7 @@ static enum ledger_verdict replay(struct ledger *ledger, const struct import_slo
         *earliest_ms = smaller(*earliest_ms, rows.movements[remaining].time_ms);
     }
     free(rows.movements);
+    withdrawal->report_ms = ledger_has(ledger, FEATURE_REPORT_TIMES) ? rows.oldest_withdrawn_ms : 0;
     if (refusal != NULL) {
         return LEDGER_TIME_OUT_OF_RANGE;
     }
@@ -233,7 +244,7 @@ static void plan_complete_undo(struct ledger *ledger, const struct import_slot *
     struct stock_quantities after = stock_quantities_of(record);
     struct signed_stock stock;
     int64_t earliest_ms = INT64_MAX;
-    withdrawal->verdict = replay(ledger, import, level, &withdrawal->oldest, &stock, &earliest_ms);
+    withdrawal->verdict = replay(ledger, import, level, withdrawal, &stock, &earliest_ms);
     if (withdrawal->verdict != LEDGER_OK) {
         return;
     }

@@ -31,6 +31,7 @@ struct withdrawal {
     int64_t largest_lot_change; /* the lot change of the greatest magnitude; may be negative */
     /* The value of stock_record.observed after the undo. */
     struct stock_observed observed;
+    int64_t report_ms;            /* for the undo's history row */
     struct imported_level oldest; /* the level record of the oldest withdrawn observation */
 };
 

@@ -380,8 +380,11 @@ static void apply_cancel(struct shipment *shipment)
             shipped->lost = line->quantity;
             const struct stock_key level = {
                 line->sku, transfer->from_outside ? transfer->to_warehouse : line->warehouse};
-            ledger_record_lost(shipment->ledger, ledger_load_stock(shipment->ledger, level),
-                               line->quantity, transfer->condition == 0, shipment->command);
+            struct posting loss = make_posting(shipment, level, HISTORY_LOST, 0);
+            loss.from_outside = transfer->from_outside;
+            loss.report_ms = ledger_destroyed_ms(shipment->ledger, shipment->command,
+                                                 shipped->departure.first_ms);
+            ledger_record_lost(shipment->ledger, &loss, line->quantity, transfer->condition == 0);
             if (!transfer->from_outside) {
                 ledger_count_destroyed(shipment->ledger, shipment->command, &shipped->departure,
                                        level, line->quantity);

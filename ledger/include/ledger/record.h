@@ -146,6 +146,9 @@ struct stock_observed {
     int64_t overlap_units;
     /* For such an observation: the minimum shelf life that decided which lots were blocked. */
     int64_t min_shelf_life_ms;
+    /* From ledger version 8 on: the time of the newest count, until a SetStock writes a row. No
+     * rule reads it; see signed_details.last_count_ms. */
+    int64_t last_count_ms;
 };
 
 /* The data for limiting a stock level's unmatched units (commands/stock/limits.h). Units are
@@ -538,9 +541,9 @@ static inline bool history_op_is_of_order(enum history_op op)
     }
 }
 
-/* Where the units of a TRANSFER_IN row came from. */
+/* Where the units of a TRANSFER_IN or LOST row came from. */
 enum history_origin {
-    ORIGIN_UNKNOWN, /* any other row, and all rows before ledger version 7 */
+    ORIGIN_UNKNOWN, /* any other row, LOST before ledger version 8, and all rows before 7 */
     ORIGIN_WAREHOUSE,
     ORIGIN_OUTSIDE,
 };
@@ -553,8 +556,13 @@ struct signed_details {
     int64_t shortfall_before;
     int64_t shortfall_after;
     /* The time of the observation that a SET or COUNT replaced, or that an undo restored. That
-     * observation has no row if it changed nothing. */
+     * observation has no row if it changed nothing. From ledger version 8 on, a late movement has
+     * the first known observation that included it, or NEVER_OBSERVED_MS if none did. */
     int64_t previous_basis_ms;
+    /* From ledger version 8 on: stock_observed.last_count_ms, or NEVER_OBSERVED_MS if that is 0.
+     * The observation at previous_basis_ms is a count if the two times are equal, and else a set.
+     */
+    int64_t last_count_ms;
 };
 
 static inline bool details_change_shortfall(const struct signed_details *details)
@@ -615,7 +623,19 @@ struct history_record {
     int64_t short_dated_before;
     int64_t short_dated_after;
     struct signed_details details;
+    /* From ledger version 8 on: when the row takes effect in reports by occurrence, or 0 if no such
+     * time is stored. Unlike occurred_ms, it affects no rule. It is:
+     * - for an undo, the time of the oldest observation that was withdrawn;
+     * - for an offset, the time of the observation that included the movement;
+     * - for units that were discarded on arrival or lost in transit, when that occurred. */
+    int64_t report_ms;
 };
+
+/* Returns when the row's movement or observation occurred, or 0 if that was when it was booked. */
+static inline int64_t history_stated_ms(const struct history_record *row)
+{
+    return row->report_ms != 0 && row->op != HISTORY_CORRECTION ? row->report_ms : row->occurred_ms;
+}
 
 /* ---- all quantities at once ---- */
 

@@ -179,6 +179,12 @@ enum ledger_feature {
     FEATURE_UNIQUE_DELIVERIES = LEDGER_VERSION_OVERRIDES,
     /* A new lot could differ from a recalled one only in separators. */
     FEATURE_RECALLED_SPELLINGS = 8,
+    /* History rows lacked the times and origins that reports need:
+     * - An undo did not store the time of the observation that it withdrew.
+     * - An offset did not store which observation had included the movement.
+     * - Units that were discarded on arrival or lost in transit dropped their occurred_at.
+     * - A LOST row did not record whether its units came from outside. */
+    FEATURE_REPORT_TIMES = 8,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

@@ -62,7 +62,10 @@
  *                                   were needed
  *   availability SKU             => OP:BEFORE>AFTER..., with ! if it crossed zero and (off) if the
  *                                   warehouse was disabled
- *   origins SKU                  => unknown|warehouse|outside..., for each TRANSFER_IN row
+ *   origins SKU                  => unknown|warehouse|outside..., for each TRANSFER_IN row and
+ *                                   each LOST row that has one
+ *   report-times SKU             => OP@SECONDS..., from the script's beginning, for each report_ms;
+ *                                   OP<count@SECONDS or OP<set@SECONDS for an offset movement
  *   closed TRANSFER              => closed SKU=SHIPPED:RECEIVED/LOST..., or absent
  *   due                          => next due, from now, in ms, or never
  *   count KIND                   => how many records of that kind letter

@@ -379,6 +379,23 @@ static bool add_origin(void *context, const struct history_record *row, struct b
     return true;
 }
 
+static bool add_report_time(void *context, const struct history_record *row, struct bytes)
+{
+    struct text *answer = context;
+    const struct signed_details *details = &row->details;
+    bool names_observation = details->last_count_ms != 0 && !history_op_is_correction(row->op) &&
+                             details->previous_basis_ms > NEVER_OBSERVED_MS;
+    int64_t time_ms = names_observation ? details->previous_basis_ms : row->report_ms;
+    if (time_ms != 0) {
+        text_add(answer, "%s%s%s@%" PRId64, answer->len > 0 ? " " : "", op_names[row->op],
+                 !names_observation                  ? ""
+                 : time_ms == details->last_count_ms ? "<count"
+                                                     : "<set",
+                 (time_ms - FIXTURE_START_MS) / 1000);
+    }
+    return true;
+}
+
 static bool add_lot_row(void *context, const struct history_record *row, struct bytes cursor)
 {
     struct text *answer = context;
@@ -505,6 +522,8 @@ bool script_ask(struct fixture *fixture, const char *verb, struct words *words, 
         ask_history(fixture, words, add_history_row, answer);
     } else if (strcmp(verb, "origins") == 0) {
         ask_history(fixture, words, add_origin, answer);
+    } else if (strcmp(verb, "report-times") == 0) {
+        ask_history(fixture, words, add_report_time, answer);
     } else if (strcmp(verb, "lot-history") == 0) {
         ask_history(fixture, words, add_lot_row, answer);
     } else if (strcmp(verb, "lots") == 0) {

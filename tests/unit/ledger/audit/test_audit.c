@@ -522,6 +522,33 @@ static void holds_beyond_what_is_there(void **state)
     buffer_free(&changed);
 }
 
+static void report_times_that_are_wrong(void **)
+{
+    for (int i = 0; i < 3; i++) {
+        struct fixture fixture;
+        struct buffer value = {0};
+        struct buffer changed = {0};
+        struct history_record row;
+        struct error error;
+        fixture_open_first(&fixture);
+        fixture_run(&fixture, i == 0 ? "raise 7 => OK\n" : "raise 8 => OK\n");
+        fixture_run(&fixture, "set A 5 => OK 5/0 v1\n"
+                              "sell o A=3 => OK DEDUCTED\n");
+        if (i != 1) { /* a sale never has this time */
+            fixture_run(&fixture, "return o discard => OK ...\n");
+        }
+        const struct ledger_key key = KEY(history, LEVEL(TEXT("A"), 1), fixture.index, 0);
+        get(&fixture, key, &value);
+        assert_true(history_record_decode(buffer_bytes(&value), &row, &error));
+        row.report_ms = i == 2 ? row.time_ms + 1 : row.time_ms - 1;
+        history_record_encode(&changed, &row);
+        put(&fixture, key, &changed);
+        expect(&fixture, "has an invalid time or origin for reports");
+        buffer_free(&value);
+        buffer_free(&changed);
+    }
+}
+
 /* An alarm that is another one than the stock gives cause for. */
 static void alarms_that_are_not_so(void **state)
 {
@@ -767,6 +794,7 @@ int main(void)
         cmocka_unit_test(transfers_that_are_wrong),
         cmocka_unit_test(counts_that_are_wrong),
         cmocka_unit_test(holds_beyond_what_is_there),
+        cmocka_unit_test(report_times_that_are_wrong),
         cmocka_unit_test(alarms_that_are_not_so),
         cmocka_unit_test(records_that_can_not_be_read),
         cmocka_unit_test(many_violations_are_counted_and_a_hundred_told),
