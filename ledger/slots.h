@@ -26,6 +26,9 @@ struct stock_slot {
     bool is_low;
     bool is_overcommitted;
     bool in_stock;
+    /* True if the stock level was created as retired, and its RETIRE row is still to be written.
+     * The command's last posting writes it. */
+    bool needs_retire_row;
     /* True if a TO_COVER row lists the stock level as having backorders to fill (cover.c). */
     bool to_cover;
     /* True if record.waits_index is the exact log index of the first line in the backorder queue.

@@ -227,6 +227,20 @@ static inline bool ledger_has(const struct ledger *ledger, enum ledger_feature f
     return version_has(ledger->clock.ledger_version, feature);
 }
 
+/* Returns whether the next ledger version adds the feature. Code that looks ahead must not write or
+ * call ledger_touch, because the previous release applies the same entries. */
+static inline bool ledger_precedes(const struct ledger *ledger, enum ledger_feature feature)
+{
+    return ledger->clock.ledger_version + 1U == (unsigned)feature;
+}
+
+static inline void ledger_note_upcoming(struct ledger *ledger, enum upcoming_rule rule)
+{
+    if (ledger->result != nullptr) {
+        ledger->result->upcoming_rules |= (uint8_t)(1U << rule);
+    }
+}
+
 static inline int64_t ledger_now_ms(const struct ledger *ledger)
 {
     return ledger->clock.time_ms;

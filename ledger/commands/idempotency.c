@@ -175,9 +175,7 @@ static struct hash128 hash_command_fields(struct ledger *ledger,
         write_i64(fields, lines->items[i].quantity);
     }
     ledger_command_write_fields(
-        fields, command,
-        ledger_command_later_fields(command) &
-            ~(HASHED_ALWAYS | HASHED_NEVER));
+        fields, command, ledger_command_later_fields(command) & ~(HASHED_ALWAYS | HASHED_NEVER));
     if (ledger_command_has_sources(command)) {
         write_no_warehouse_checksum(fields, command);
     }

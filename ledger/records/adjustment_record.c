@@ -10,6 +10,7 @@
  *                import_id, is_superseded u8
  *   format 3     format 2, then the command: length u32, bytes as in a log entry, then
  *                orders_until i64
+ *   format 4     as format 3, and implies keeps_retirement
  *
  *   adjustments  last u64, waiting u32
  */
@@ -18,12 +19,13 @@
 
 #define OBSERVATION_FORMAT 2
 #define COMMAND_FORMAT     3
+#define RETIREMENT_FORMAT  4
 
 /* Returns the oldest format that has all the fields that the adjustment uses. */
 static uint8_t format_of(const struct adjustment_record *adjustment)
 {
     if (adjustment->command.len != 0) {
-        return COMMAND_FORMAT;
+        return adjustment->keeps_retirement ? RETIREMENT_FORMAT : COMMAND_FORMAT;
     }
     return adjustment->from.index != 0 ? OBSERVATION_FORMAT : RECORD_FORMAT;
 }
@@ -64,7 +66,7 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
 {
     struct reader in = reader_of(value);
     *adjustment = (struct adjustment_record){0};
-    uint8_t format = read_format_up_to(&in, "adjustment", COMMAND_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "adjustment", RETIREMENT_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -90,7 +92,8 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
         adjustment->import_id = read_bytes16(&in);
         adjustment->is_superseded = read_flag(&in);
     }
-    if (format == COMMAND_FORMAT) {
+    if (format >= COMMAND_FORMAT) {
+        adjustment->keeps_retirement = format == RETIREMENT_FORMAT;
         adjustment->command = read_bytes32(&in);
         adjustment->orders_until_ms = read_within(&in, LIMIT_TIME_MS);
         in.failed = in.failed || adjustment->command.len == 0;

@@ -150,7 +150,9 @@ static void add_pending(struct model *model, const struct ledger_command *comman
                    .reason = state_text(model, command->reason),
                    .remark = state_text(model, command->remark),
                    .trace_id = state_text(model, command->trace_id),
-                   .command = kept_command(model, command)},
+                   .command = kept_command(model, command),
+                   .keeps_retirement = model_version(model) >= 8 &&
+                                       command->kind == LEDGER_SET_STOCK && !command->reactivate},
     };
     if (model_version(model) >= 4) {
         struct adjustment_record *record = find(model, model->last_adjustment);
@@ -300,11 +302,10 @@ static struct ledger_command asked_command(const struct adjustment_record *recor
 
 /* From version 7 on, an approval does not undo a retirement that came after the request. */
 static bool undoes_retirement(struct model *model, uint64_t number,
-                              const struct adjustment_record *record)
+                              const struct adjustment_record *record, bool wants_sale)
 {
     const struct request_record *reply = &request_of(model, number, record->request_id)->reply;
-    bool is_feed_row = record->given_ms != 0 && record->import_id.len != 0;
-    return model_version(model) >= 7 && !is_feed_row &&
+    return model_version(model) >= 7 && wants_sale &&
            state_record(model, record->sku, record->warehouse).retired &&
            !(reply->has_stock && reply->stock.retired);
 }
@@ -329,6 +330,12 @@ static void approve(struct model *model, const struct ledger_command *command,
                           (asked.kind == LEDGER_MARK_STOCK && record.given_ms != 0);
         asked.occurred_at_ms = keeps_time ? asked.pending_since_ms : 0;
     }
+    bool wants_sale = asked.reactivate;
+    if (record.is_set && !record.keeps_retirement) { /* it has the flag, or predates version 8 */
+        wants_sale = wants_sale || record.given_ms == 0 || record.import_id.len == 0 ||
+                     state_stock(model, record.sku, record.warehouse) == nullptr;
+        asked.reactivate = wants_sale && model_version(model) >= 8;
+    }
     struct import *import = imports_find(model, imports_tag(&asked));
     if (asked.kind == LEDGER_UNDO_IMPORT && import != NULL) {
         import->approved_undo_index = (uint64_t)record.from.index;
@@ -339,7 +346,7 @@ static void approve(struct model *model, const struct ledger_command *command,
     wants_take(&model->wants, asked.lines, asked.line_count);
     if (!record.is_set) {
         judge_by_kind(model, &asked, result);
-    } else if (undoes_retirement(model, command->adjustment, &record)) {
+    } else if (undoes_retirement(model, command->adjustment, &record, wants_sale)) {
         result->verdict = LEDGER_COUNT_STALE;
         rules_show_stock(model, &asked, result);
     } else if ((result->verdict = set_later(model, &record, &sighting)) == LEDGER_OK) {

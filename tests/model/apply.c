@@ -212,6 +212,11 @@ static bool is_of_version_7(const struct ledger_command *command)
     return command->lasting_id || command->has_expected_last_index;
 }
 
+static bool is_of_version_8(const struct ledger_command *command)
+{
+    return command->reactivate || command->reuse_id;
+}
+
 /* A batch is as new as its newest member. */
 static bool is_or_has(const struct ledger_command *batch,
                       bool (*is_new)(const struct ledger_command *))
@@ -244,7 +249,8 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     model->is_forced = command->force;
     model->terms = (struct order_terms){0};
     model->used_counters.count = 0;
-    bool is_early = (model_version(model) < 7 && is_or_has(command, is_of_version_7)) ||
+    bool is_early = (model_version(model) < 8 && is_or_has(command, is_of_version_8)) ||
+                    (model_version(model) < 7 && is_or_has(command, is_of_version_7)) ||
                     (model_version(model) < 6 && is_or_has(command, is_of_version_6)) ||
                     (model_version(model) < 5 && is_or_has(command, is_of_version_5)) ||
                     (model_version(model) < 4 && is_or_has(command, is_of_version_4)) ||

@@ -271,6 +271,29 @@ static void make_world(struct generator *g, struct sequence *sequence, uint64_t 
     }
 }
 
+/* Sets the flags of ledger version 8 on some commands of a finished world, and rarely before the
+ * raise. A retry draws anew, because it is not compared by them. */
+static void add_overrides(struct sequence *sequence, struct command_pool *pool, uint64_t seed)
+{
+    struct generator g = {.random = {seed ^ UINT64_C(0x8888888888888888)}};
+    unsigned permille = 5;
+    for (uint32_t i = 0; i < sequence->count; i++) {
+        const struct sequence_entry *entry = &sequence->entries[i];
+        for (uint32_t k = 0; k < entry->count; k++) {
+            const struct ledger_command *command = entry->commands[k];
+            bool is_set = command->kind == LEDGER_SET_STOCK;
+            if (command->kind == LEDGER_RAISE_VERSION && command->version >= 8) {
+                permille = 550;
+            } else if ((is_set || command->kind == LEDGER_SHIP_TRANSFER) && chance(&g, permille)) {
+                struct ledger_command *flagged = command_pool_add(pool, command);
+                flagged->reactivate = is_set;
+                flagged->reuse_id = !is_set;
+                entry->commands[k] = flagged;
+            }
+        }
+    }
+}
+
 static void generate(struct sequence *sequence, struct command_pool *pool, uint64_t seed,
                      uint32_t commands, bool is_for_model)
 {
@@ -285,6 +308,7 @@ static void generate(struct sequence *sequence, struct command_pool *pool, uint6
         .time_ms = INT64_C(1000000000000), /* as the fixture of tests/unit/ledger begins */
     };
     make_world(&g, sequence, seed, commands);
+    add_overrides(sequence, pool, seed);
     if (seed >= FIRST_SEED_WITH_LOTS && !is_wide(seed)) {
         generator_add_lots(&g, sequence, is_campaign(seed), is_for_model);
     }

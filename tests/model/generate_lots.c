@@ -65,7 +65,7 @@ static struct lot_units current_lot(struct grocer *grocer)
     if (*expires_ms == 0) {
         *expires_ms = future_ms(grocer, 3);
     }
-    static const char *const mistyped[] = {"l", "0L", " L"};
+    static const char *const mistyped[] = {"l", "0L", " L", "L-", "0.l_"};
     const char *prefix = grocer->made % 19 == 0 ? mistyped[number % COUNT_OF(mistyped)] : "L";
     return (struct lot_units){.lot = generator_text(g, prefix, number),
                               .expires = number % 5 != 0 ? date_of(*expires_ms) : 0,

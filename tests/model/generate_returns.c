@@ -1,7 +1,7 @@
 /*
  * generate_returns.c - a shop whose orders ship in parts, and are cancelled and returned, and whose
- * SKUs are retired while their units still move. It passes ledger versions 1 and 6 on the way. The
- * other generators seldom retire a SKU everywhere, or repeat a return after days.
+ * SKUs are retired while their units still move. It passes ledger versions 1, 6 and 7 on the way.
+ * The other generators seldom retire a SKU everywhere, or repeat a return after days.
  */
 #include "generator.h"
 
@@ -19,7 +19,25 @@ static struct ledger_command draw_step(struct generator *g, const struct ledger_
 {
     uint32_t other = 2 + below(g, WAREHOUSES - 1);
     struct ledger_command command = {.order_id = line->sku};
-    switch (below(g, 10)) {
+    switch (below(g, 14)) {
+    case 10:
+    case 11:
+        return (struct ledger_command){.kind = LEDGER_SET_STOCK,
+                                       .sku = line->sku,
+                                       .warehouse = chance(g, 400) ? 1 : other,
+                                       .quantity = below(g, 9),
+                                       .as_of_ms = chance(g, 500) ? g->time_ms : 0,
+                                       .import_id = chance(g, 600) ? line->sku : (struct bytes){0}};
+    case 12:
+        return (struct ledger_command){.kind = LEDGER_SHIP_TRANSFER,
+                                       .lines = line,
+                                       .line_count = 1,
+                                       .to_warehouse = chance(g, 700) ? 2 : other,
+                                       .from_outside = true};
+    case 13:
+        return chance(g, 300)
+                   ? (struct ledger_command){.kind = LEDGER_UNDO_IMPORT, .import_id = line->sku}
+                   : (struct ledger_command){.kind = LEDGER_RECEIVE_TRANSFER};
     case 0:
     case 1:
         return (struct ledger_command){
@@ -88,10 +106,10 @@ void generator_make_returns(struct generator *g, struct sequence *sequence, uint
 {
     g->shape = (struct shape){.step_ms = 1000, .reopen_chance = 50};
     for (uint32_t number = 0; sequence->count < commands / 2; number++) {
-        if (number == 1 || number == 10) {
+        if (number == 1 || number == 6 || number == 14) {
+            uint16_t version = number == 1 ? 6 : number == 6 ? 7 : LEDGER_VERSION;
             add(g, sequence,
-                (struct ledger_command){.kind = LEDGER_RAISE_VERSION,
-                                        .version = number == 1 ? 6 : LEDGER_VERSION});
+                (struct ledger_command){.kind = LEDGER_RAISE_VERSION, .version = version});
         }
         trade_one_sku(g, sequence, number);
     }

@@ -154,7 +154,7 @@ static bool was_stated_since(const struct stock_record *now, const struct import
 }
 
 void imports_note_stock(struct model *model, const struct ledger_command *command,
-                        const struct sighting *sighting, bool changes)
+                        const struct sighting *sighting, bool changes, bool revives)
 {
     const struct stock *stock =
         state_stock(model, command->sku, ledger_warehouse(command->warehouse));
@@ -185,7 +185,7 @@ void imports_note_stock(struct model *model, const struct ledger_command *comman
     }
     did->flags |= IMPORTED_STOCK |
                   (changes || stock == NULL || !sighting->is_feed ? IMPORTED_CHANGE : 0) |
-                  (now.retired && !sighting->is_feed ? IMPORTED_REVIVAL : 0);
+                  (revives ? IMPORTED_REVIVAL | IMPORTED_CHANGE : 0);
     did->as_of_ms = model->sent->as_of_ms;
     did->quantity = command->quantity;
 }

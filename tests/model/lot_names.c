@@ -128,6 +128,36 @@ static bool is_mistyped(const struct model *model, struct bytes sku, struct byte
     return !bytes_equal(bytes_trim(name), name);
 }
 
+/* Writes the name without separators and leading zeros, as a string. */
+static void write_bare_name(struct bytes name, char bare[static LIMIT_LOT_BYTES + 1])
+{
+    size_t len = 0;
+    for (size_t i = 0; i < name.len; i++) {
+        char byte = (char)name.data[i];
+        if (strchr(len == 0 ? "0 -_./" : " -_./", byte) == nullptr) {
+            bare[len++] = byte;
+        }
+    }
+    bare[len] = '\0';
+}
+
+static bool resembles_recalled(const struct model *model, struct bytes sku, struct bytes name)
+{
+    char ours[LIMIT_LOT_BYTES + 1];
+    char theirs[LIMIT_LOT_BYTES + 1];
+    write_bare_name(name, ours);
+    for (uint32_t i = 0; i < model->lots.count; i++) {
+        const struct known_lot *other = &model->lots.items[i];
+        if (bytes_equal(other->sku, sku) && lot_is_recalled(&other->record)) {
+            write_bare_name(other->id, theirs);
+            if (strcasecmp(ours, theirs) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void lots_introduce(struct model *model, const struct ledger_command *command, struct shelf *shelf,
                     const struct lot_units *named)
 {
@@ -141,7 +171,9 @@ void lots_introduce(struct model *model, const struct ledger_command *command, s
                         (model_version(model) >= 6 && finds_units && lot->record.expires == 0);
     if (model_version(model) >= 6 &&
         (lot->exists ? is_first_receipt : finds_units || is_forced_return) &&
-        is_mistyped(model, shelf->level.sku, lot->id)) {
+        (is_mistyped(model, shelf->level.sku, lot->id) ||
+         (model_version(model) >= 8 && !lot_is_recalled(&lot->record) &&
+          resembles_recalled(model, shelf->level.sku, lot->id)))) {
         lots_refuse(model, shelf->level, LEDGER_LOT_CONFLICT);
     }
     if (lot->exists && !is_first_receipt &&

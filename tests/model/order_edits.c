@@ -267,7 +267,7 @@ void rules_cancel(struct model *model, const struct ledger_command *command,
     for (uint32_t i = 0; i < order->line_count; i++) {
         has_rest = has_rest || order->lines[i].released_last > 0;
     }
-    if (model_version(model) >= 7 && has_rest && order->confirmed_ms != 0 &&
+    if (model_version(model) >= (has_rest ? 7 : 8) && order->confirmed_ms != 0 &&
         model->wants.count != 0) {
         result->verdict = LEDGER_ORDER_CONFLICT;
         return;

@@ -106,7 +106,8 @@ static enum ledger_verdict set_stock(struct model *model, const struct ledger_co
         return adjustments_wait(model, command, command->sku, warehouse, sighting.difference);
     }
     if (sighting.import != 0) {
-        imports_note_stock(model, command, &sighting, change != 0);
+        imports_note_stock(model, command, &sighting, change != 0,
+                           now.retired && !sighting.is_feed);
     }
     if (now.retired && !sighting.is_feed) {
         now.retired = false;

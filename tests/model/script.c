@@ -258,6 +258,8 @@ static void put_options(struct buffer *out, const struct ledger_command *command
     if (command->has_expected_last_index) {
         buffer_printf(out, " last-index=%" PRIu64, command->expected_last_index);
     }
+    buffer_printf(out, "%s%s", command->reactivate ? " reactivate" : "",
+                  command->reuse_id ? " reuse_id" : "");
     if (command->has_low_stock_threshold) {
         buffer_printf(out, " low=%" PRId64, command->low_stock_threshold);
     }

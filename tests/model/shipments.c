@@ -344,13 +344,29 @@ static void cancel(struct model *model, const struct ledger_command *command,
     result->verdict = LEDGER_OK;
 }
 
+static bool was_delivered(struct model *model, const struct ledger_command *command)
+{
+    const struct shipment *closed = find(model, command->transfer_id, true);
+    if (model_version(model) < 8 || !command->from_outside || command->reuse_id ||
+        closed == nullptr) {
+        return false;
+    }
+    int64_t receipts = 0;
+    for (uint32_t i = 0; i < closed->lines.count; i++) {
+        receipts += closed->lines.items[i].received != 0;
+    }
+    model->worked_lines += closed->lines.count;
+    return receipts != 0 && closed->record.from_outside &&
+           closed->record.to_warehouse == ledger_warehouse(command->to_warehouse);
+}
+
 void shipments_judge(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result)
 {
     struct shipment *shipment = find(model, command->transfer_id, false);
     model->worked_lines += shipment != NULL ? shipment->lines.count : 0;
     if (command->kind == LEDGER_SHIP_TRANSFER) {
-        if (shipment != NULL) {
+        if (shipment != NULL || was_delivered(model, command)) {
             result->verdict = LEDGER_ALREADY_EXISTS;
         } else {
             ship(model, command, result);

@@ -387,12 +387,16 @@ static enum ledger_verdict judge_and_book(struct model *model, const struct ledg
     if (verdict != LEDGER_OK) {
         return verdict;
     }
+    bool wants_sale = model_version(model) >= 8 ? command->reactivate : !sighting->is_feed;
+    bool revives = stock != nullptr
+                       ? wants_sale && now.retired
+                       : command->reactivate && state_is_retired_everywhere(model, command->sku);
     if (sighting->import != 0) {
-        imports_note_stock(model, command, sighting, plan.changes);
+        imports_note_stock(model, command, sighting, plan.changes, revives);
         imports_note_size(model, command,
                           farther_from_zero(plan.signed_change, sighting->largest_lot_change));
     }
-    if (now.retired && !sighting->is_feed) {
+    if (now.retired && revives) {
         now.retired = false;
         result->revived = true;
         state_edit_stock(model, stock, &now, command, balance_has_row(plan.change));

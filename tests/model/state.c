@@ -184,6 +184,23 @@ const struct stock_record *state_stock_now(const struct stock *stock)
     return &stock->changes.items[stock->changes.count - 1].after;
 }
 
+bool state_is_retired_everywhere(struct model *model, struct bytes sku)
+{
+    const struct name *name = find_name(model, sku);
+    uint32_t first = name != nullptr ? name->first_stock : NONE;
+    uint64_t first_active = UINT64_MAX;
+    for (uint32_t at = first; at != NONE; at = model->stocks.items[at].next_of_sku) {
+        const struct stock *stock = &model->stocks.items[at];
+        if (!state_stock_now(stock)->retired && stock->warehouse < first_active) {
+            first_active = stock->warehouse;
+        }
+    }
+    for (uint32_t at = first; at != NONE; at = model->stocks.items[at].next_of_sku) {
+        model->worked_lines += model->stocks.items[at].warehouse <= first_active;
+    }
+    return first != NONE && first_active == UINT64_MAX;
+}
+
 struct stock_record state_record(const struct model *model, struct bytes sku, uint32_t warehouse)
 {
     const struct stock *stock = state_stock(model, sku, warehouse);
@@ -266,6 +283,7 @@ static struct change *add_change(struct model *model, struct stock *stock)
     struct change *change = array_add(&stock->changes);
     change->told_low = before.told_low;
     change->told_missing = before.told_missing;
+    change->owes_retire_row = before.owes_retire_row;
     change->unusual = before.unusual;
     change->was_in_stock = before.was_in_stock;
     if (model->has_savepoint) {
@@ -322,6 +340,8 @@ static struct change *add_alarm(struct model *model, struct stock *stock, enum h
     if (op == HISTORY_UNUSUAL) {
         alarm->row.requested = alarm->unusual;
         alarm->unusual = 0;
+    } else if (op == HISTORY_RETIRE) {
+        alarm->owes_retire_row = false;
     } else {
         alarm->row.low_stock_threshold = now.low_stock_threshold;
         alarm->row.safety_stock = now.safety_stock;
@@ -342,6 +362,9 @@ void state_tell_alarm(struct model *model, struct stock *stock, struct bytes ord
         now.low_stock_threshold > 0 && for_sale(&now) <= now.low_stock_threshold && !now.retired;
     bool is_missing = conditions_sellable(&now) < now.reserved;
     struct change told = stock->changes.items[stock->changes.count - 1];
+    if (told.owes_retire_row) {
+        add_alarm(model, stock, HISTORY_RETIRE, (struct bytes){0}, command);
+    }
     if (told.unusual != 0) {
         add_alarm(model, stock, HISTORY_UNUSUAL, order_id, command);
     }
@@ -414,10 +437,14 @@ static void add_lots(struct model *model, struct stock *stock, struct moved by)
 void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                      struct moved by, struct bytes order_id, const struct ledger_command *command)
 {
+    bool begins_retired = model_version(model) >= 8 &&
+                          state_stock(model, sku, warehouse) == nullptr && !command->reactivate &&
+                          state_is_retired_everywhere(model, sku);
     struct stock *stock = make_stock(model, sku, warehouse);
     struct stock_record now = stock->changes.count != 0
                                   ? *state_stock_now(stock)
                                   : (struct stock_record){.created_ms = model->time_ms,
+                                                          .retired = begins_retired,
                                                           .allowance = model->first_allowance};
     if (by.observed != NULL) {
         now.observed = *by.observed;
@@ -435,6 +462,7 @@ void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, 
         by.inspection -= missing - damaged;
     }
     struct change *change = add_change(model, stock);
+    change->owes_retire_row |= begins_retired;
     change->row = make_row(model, op, &now, order_id, command);
     change->row.occurred_ms = by.occurred_ms;
     change->row.confirmed_ms = by.confirmed_ms;

@@ -63,9 +63,10 @@ struct change {
     /* The last alarms up to here say so. */
     bool told_low;
     bool told_missing;
-    int64_t unusual;   /* a change that is still to be reported as UNUSUAL */
-    bool is_unjudged;  /* a row of a movement that has further rows */
-    bool was_in_stock; /* when the last command ended, if the warehouse was enabled */
+    bool owes_retire_row; /* the stock level began as retired, and no row says so yet */
+    int64_t unusual;      /* a change that is still to be reported as UNUSUAL */
+    bool is_unjudged;     /* a row of a movement that has further rows */
+    bool was_in_stock;    /* when the last command ended, if the warehouse was enabled */
 };
 
 struct stock {
@@ -475,6 +476,8 @@ struct model {
 struct bytes state_text(struct model *model, struct bytes text); /* kept for good */
 struct stock *state_stock(const struct model *model, struct bytes sku, uint32_t warehouse);
 /* The stock as it is now; the stock must be there. */
+/* Whether the SKU has stock levels, and none is active. The search counts as work. */
+bool state_is_retired_everywhere(struct model *model, struct bytes sku);
 const struct stock_record *state_stock_now(const struct stock *stock);
 /* A copy of the same, or zeros if there is no such stock level. */
 struct stock_record state_record(const struct model *model, struct bytes sku, uint32_t warehouse);
@@ -895,7 +898,7 @@ struct imported_level *imports_make_level(struct model *model, int64_t tag, stru
 bool imports_is_undone(const struct model *model, const struct ledger_command *command);
 bool imports_has_row(const struct model *model, const struct ledger_command *command);
 void imports_note_stock(struct model *model, const struct ledger_command *command,
-                        const struct sighting *sighting, bool changes);
+                        const struct sighting *sighting, bool changes, bool revives);
 void imports_note_size(struct model *model, const struct ledger_command *command, int64_t change);
 /* The command, a SetStock, waits for approval. */
 void imports_note_pending(struct model *model, const struct ledger_command *command);

@@ -279,23 +279,8 @@ bool stocks_can_go(struct model *model, const struct ledger_command *command,
 void stocks_inherit_retirement(struct model *model, const struct ledger_command *command,
                                struct bytes sku, uint32_t from, uint32_t to)
 {
-    if (model_version(model) < 7 || state_stock(model, sku, to) != NULL ||
-        !state_record(model, sku, from).retired) {
-        return;
-    }
-    uint64_t first_active = UINT64_MAX;
-    for (uint32_t i = 0; i < model->stocks.count; i++) {
-        const struct stock *stock = &model->stocks.items[i];
-        if (bytes_equal(stock->sku, sku) && !state_stock_now(stock)->retired &&
-            stock->warehouse < first_active) {
-            first_active = stock->warehouse;
-        }
-    }
-    for (uint32_t i = 0; i < model->stocks.count; i++) { /* the search counts as work */
-        const struct stock *stock = &model->stocks.items[i];
-        model->worked_lines += bytes_equal(stock->sku, sku) && stock->warehouse <= first_active;
-    }
-    if (first_active == UINT64_MAX) {
+    if (model_version(model) == 7 && state_stock(model, sku, to) == nullptr &&
+        state_record(model, sku, from).retired && state_is_retired_everywhere(model, sku)) {
         state_change_stock(model, sku, to, HISTORY_CREATE, 0, 0, command->transfer_id, command);
         struct stock_record retired = state_record(model, sku, to);
         retired.retired = true;

@@ -33,7 +33,9 @@ static enum ledger_verdict check_new_name(struct ledger *ledger,
         result->message = "the lot's name begins or ends with a space; remove it";
         return LEDGER_LOT_CONFLICT;
     }
-    if (ledger_find_similar_lot(ledger, command->sku, command->lot, &similar)) {
+    if (ledger_find_similar_lot(ledger, command->sku, command->lot, &similar) ||
+        (ledger_has(ledger, FEATURE_RECALLED_SPELLINGS) &&
+         ledger_find_recalled_spelling(ledger, command->sku, command->lot, &similar))) {
         snprintf(ledger->message, sizeof ledger->message,
                  "the new lot resembles lot \"%.*s\", but does not share its date or its recalls",
                  (int)similar.len, similar.text);

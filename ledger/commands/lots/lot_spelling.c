@@ -10,9 +10,11 @@
 #include "commands/lots/named_lots.h"
 #include "records/store_access.h"
 
-/* One stored spelling takes at most four seeks for each byte. More are needed only if PutLot has
- * created many spellings on purpose. */
-enum { MAX_SEEKS = 8 * LIMIT_LOT_BYTES };
+/* One stored spelling takes at most four seeks for each byte, or eight with separators. More are
+ * needed only if PutLot has created many spellings on purpose. */
+enum { MAX_SEEKS = 8 * LIMIT_LOT_BYTES, MAX_RECALL_SEEKS = 32 * LIMIT_LOT_BYTES };
+
+static const char SEPARATORS[] = " -_./";
 
 struct spelling_search {
     struct ledger *ledger;
@@ -20,7 +22,9 @@ struct spelling_search {
     struct bytes lot;
     struct bytes stem;     /* `lot` without its leading zeros and spaces */
     struct lot_name *name; /* the spelling so far */
-    int seeks;
+    int seeks_left;
+    /* Find only recalled lots, with any separators. The stem then has none. */
+    bool is_for_recalls;
 };
 
 static bool begins_stored_name(struct spelling_search *search)
@@ -30,7 +34,7 @@ static bool begins_stored_name(struct spelling_search *search)
     ledger_key_lot(&from, search->sku, bytes_of(search->name->text, search->name->len));
     struct ledger_key end = from;
     end.data[end.len - 1]++; /* UTF-8 has no byte 0xff */
-    return search->seeks++ < MAX_SEEKS &&
+    return search->seeks_left-- > 0 &&
            ledger_find_first_key(search->ledger, &from, ledger_key_bytes(&end), &found);
 }
 
@@ -40,7 +44,7 @@ static bool is_other_lot(const struct spelling_search *search)
     struct lot_record record;
     return name.len != 0 && !bytes_equal(name, search->lot) &&
            ledger_read_lot(search->ledger, search->sku, name, &record) &&
-           (record.is_provisional == 0 || lot_is_recalled(&record));
+           (lot_is_recalled(&record) || (record.is_provisional == 0 && !search->is_for_recalls));
 }
 
 static bool complete_name(struct spelling_search *search, size_t matched);
@@ -59,6 +63,19 @@ static bool continue_with(struct spelling_search *search, int byte, size_t match
     return false;
 }
 
+static bool continue_with_separator(struct spelling_search *search, size_t matched)
+{
+    if (!search->is_for_recalls) {
+        return (matched == 0 || matched == search->stem.len) && continue_with(search, ' ', matched);
+    }
+    for (const char *separator = SEPARATORS; *separator != '\0'; separator++) {
+        if (continue_with(search, *separator, matched)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The name spells the first `matched` bytes of the stem. Extends it to another lot's name. */
 static bool complete_name(struct spelling_search *search, size_t matched)
 {
@@ -66,7 +83,7 @@ static bool complete_name(struct spelling_search *search, size_t matched)
     bool is_complete = matched == search->stem.len;
     if ((is_complete && is_other_lot(search)) ||
         (matched == 0 && continue_with(search, '0', matched)) ||
-        ((matched == 0 || is_complete) && continue_with(search, ' ', matched))) {
+        continue_with_separator(search, matched)) {
         return true;
     }
     if (is_complete) {
@@ -78,45 +95,87 @@ static bool complete_name(struct spelling_search *search, size_t matched)
            (is_letter && continue_with(search, byte ^ CASE_BIT, matched + 1));
 }
 
-bool ledger_find_similar_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
-                             struct lot_name *similar)
-{
-    struct spelling_search search = {ledger, sku, lot, lot, similar, 0};
-    while (search.stem.len != 0 && (search.stem.data[0] == '0' || search.stem.data[0] == ' ')) {
-        search.stem = bytes_of(search.stem.data + 1, search.stem.len - 1);
-    }
-    similar->len = 0;
-    return complete_name(&search, 0);
-}
-
-void ledger_check_lot_spelling(struct ledger *ledger, struct stock_key level, struct bytes lot)
-{
-    struct lot_name similar;
-    if (lot_name_is_padded(lot)) {
-        ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
-                      "the name of lot \"%.*s\" begins or ends with a space; remove it",
-                      (int)lot.len, (const char *)lot.data);
-    } else if (ledger_find_similar_lot(ledger, level.sku, lot, &similar)) {
-        ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
-                      "the new " LOT_FORMAT
-                      " differs from lot \"%.*s\" only in case, leading zeros or spaces; use that "
-                      "name, or if it is another lot, create it with: holdfast lot put",
-                      LOT_ARGUMENTS(level.sku, lot), (int)similar.len, similar.text);
-    }
-}
-
 /* Returns the name in lower case and without separators. The result points into `plain`. */
 static struct bytes plain_name(struct bytes name, struct lot_name *plain)
 {
     plain->len = 0;
     for (size_t i = 0; i < name.len && i < sizeof plain->text; i++) {
         int byte = name.data[i];
-        if (strchr(" -_./", byte) == NULL) {
+        if (strchr(SEPARATORS, byte) == NULL) {
             plain->text[plain->len++] =
                 (char)(byte >= 'A' && byte <= 'Z' ? byte - 'A' + 'a' : byte);
         }
     }
     return bytes_of(plain->text, plain->len);
+}
+
+static bool find_spelling(struct spelling_search search)
+{
+    while (search.stem.len != 0 && (search.stem.data[0] == '0' || search.stem.data[0] == ' ')) {
+        search.stem = bytes_of(search.stem.data + 1, search.stem.len - 1);
+    }
+    search.name->len = 0;
+    return complete_name(&search, 0);
+}
+
+bool ledger_find_similar_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                             struct lot_name *similar)
+{
+    return find_spelling((struct spelling_search){.ledger = ledger,
+                                                  .sku = sku,
+                                                  .lot = lot,
+                                                  .stem = lot,
+                                                  .name = similar,
+                                                  .seeks_left = MAX_SEEKS});
+}
+
+bool ledger_find_recalled_spelling(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                                   struct lot_name *recalled)
+{
+    struct lot_name plain;
+    return find_spelling((struct spelling_search){.ledger = ledger,
+                                                  .sku = sku,
+                                                  .lot = lot,
+                                                  .stem = plain_name(lot, &plain),
+                                                  .name = recalled,
+                                                  .seeks_left = MAX_RECALL_SEEKS,
+                                                  .is_for_recalls = true});
+}
+
+static void check_recalled_spelling(struct ledger *ledger, struct stock_key level, struct bytes lot)
+{
+    struct lot_name recalled;
+    if (ledger_has(ledger, FEATURE_RECALLED_SPELLINGS) &&
+        ledger_find_recalled_spelling(ledger, level.sku, lot, &recalled)) {
+        ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
+                      "the new " LOT_FORMAT
+                      " resembles the recalled lot \"%.*s\", but its units would go on sale; use "
+                      "that name, or if it is another lot, create it with: holdfast lot put",
+                      LOT_ARGUMENTS(level.sku, lot), (int)recalled.len, recalled.text);
+    } else if (ledger_precedes(ledger, FEATURE_RECALLED_SPELLINGS) &&
+               ledger_find_recalled_spelling(ledger, level.sku, lot, &recalled)) {
+        ledger_note_upcoming(ledger, UPCOMING_LOT);
+    }
+}
+
+void ledger_check_lot_spelling(struct ledger *ledger, struct stock_key level,
+                               const struct level_lot *lot)
+{
+    const struct bytes name = lot->balance.lot;
+    struct lot_name similar;
+    if (lot_name_is_padded(name)) {
+        ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
+                      "the name of lot \"%.*s\" begins or ends with a space; remove it",
+                      (int)name.len, (const char *)name.data);
+    } else if (ledger_find_similar_lot(ledger, level.sku, name, &similar)) {
+        ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
+                      "the new " LOT_FORMAT
+                      " differs from lot \"%.*s\" only in case, leading zeros or spaces; use that "
+                      "name, or if it is another lot, create it with: holdfast lot put",
+                      LOT_ARGUMENTS(level.sku, name), (int)similar.len, similar.text);
+    } else if (!lot_is_recalled(&lot->record)) {
+        check_recalled_spelling(ledger, level, name);
+    }
 }
 
 void ledger_note_lot_gain(struct ledger *ledger, const struct level_lots *lots,

@@ -108,7 +108,7 @@ struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_
     bool adds_units = introduces_lots(command) ||
                       (command->kind == LEDGER_RETURN_ORDER && is_new && command->force);
     if (is_strict && adds_units && (is_new || record->is_provisional != 0)) {
-        ledger_check_lot_spelling(ledger, level, named->lot);
+        ledger_check_lot_spelling(ledger, level, lot);
     }
     if (is_new && !introduces_lots(command) && !command->force) {
         ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_NOT_FOUND),

@@ -1,5 +1,5 @@
 /*
- * cancel.c - Cancel: undoes an order, unless it is partly shipped. Held units are released, and
+ * cancel.c - Cancel: undoes an order, unless it has shipped units. Held units are released, and
  * sold units are returned. An unknown order is stored as already released (a tombstone), so that a
  * Reserve that arrives late holds nothing. If there is nothing left to undo, the command succeeds
  * and sets the result's `replayed` flag.
@@ -21,12 +21,18 @@ static int64_t released_rest(const struct order_line *line)
     return line->released_last;
 }
 
-/* For a confirmed order, a Deduct records a shipment, so its sold units have left the warehouse.
- * The order stays partly shipped if a Release of the rest closes it. */
-static bool is_partly_shipped(const struct order_record *order)
+/* For a confirmed order, a Deduct records a shipment, so its sold units have left the warehouse. */
+static bool has_shipped_units(const struct order_record *order)
 {
-    return order->confirmed_ms != 0 && ledger_has_returnable_units(order) &&
-           (order->state == ORDER_ACTIVE || ledger_order_has_units(order, released_rest));
+    return order->confirmed_ms != 0 && ledger_has_returnable_units(order);
+}
+
+/* Ledger version 7 kept shipped units only if the order was open, or a Release had closed it. */
+static bool keeps_shipped_units(const struct ledger *ledger, const struct order_record *order)
+{
+    return ledger_has(ledger, FEATURE_CANCEL_KEEPS_SALES) ||
+           (ledger_has(ledger, FEATURE_CANCEL_KEEPS_SHIPMENTS) &&
+            (order->state == ORDER_ACTIVE || ledger_order_has_units(order, released_rest)));
 }
 
 static enum ledger_verdict check(struct order_context *cancel)
@@ -34,10 +40,14 @@ static enum ledger_verdict check(struct order_context *cancel)
     if (!cancel->order->found) {
         return LEDGER_OK;
     }
-    if (is_partly_shipped(&cancel->order->record) &&
-        ledger_has(cancel->ledger, FEATURE_CANCEL_KEEPS_SHIPMENTS)) {
-        cancel->result->message = CANCEL_CONFLICT_MESSAGE;
-        return LEDGER_ORDER_CONFLICT;
+    if (has_shipped_units(&cancel->order->record)) {
+        if (keeps_shipped_units(cancel->ledger, &cancel->order->record)) {
+            cancel->result->message = CANCEL_CONFLICT_MESSAGE;
+            return LEDGER_ORDER_CONFLICT;
+        }
+        if (ledger_precedes(cancel->ledger, FEATURE_CANCEL_KEEPS_SALES)) {
+            ledger_note_upcoming(cancel->ledger, UPCOMING_CANCEL);
+        }
     }
     ledger_check_returns(cancel);
     /* cancel->lines now lists the sold units to return. If there are none and the order is closed,

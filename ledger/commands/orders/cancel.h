@@ -4,7 +4,7 @@
 
 /* Explains ORDER_CONFLICT, which Cancel returns for no other reason. */
 #define CANCEL_CONFLICT_MESSAGE                                                                    \
-    "a part of the order has shipped, and Cancel would put it on sale; for units that came back, " \
-    "use ReturnOrder; to cancel the rest, use Release"
+    "all or part of the order has shipped, and Cancel would put it on sale; for units that came "  \
+    "back or never left, use ReturnOrder; to cancel the rest, use Release"
 
 #endif

@@ -65,7 +65,7 @@ void ledger_return_units(const struct order_context *context)
         const struct summed_line *line = &context->lines->items[i];
         struct order_line *order_line = line->selected;
         assert(order_line != NULL && line->quantity <= returnable_units(order_line));
-        ledger_inherit_retirement(context->ledger, context->command, STOCK_KEY_OF(line),
+        legacy_inherit_retirement(context->ledger, context->command, STOCK_KEY_OF(line),
                                   ledger_destination(context->command, line->warehouse));
         const struct line_change change = {.op = HISTORY_RETURN,
                                            .command = context->command,

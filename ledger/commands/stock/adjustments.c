@@ -456,6 +456,8 @@ static struct adjustment_record record_of(struct ledger *ledger,
         record.command = encode_command(ledger, command);
         record.orders_until_ms = command->orders_until_ms;
     }
+    record.keeps_retirement =
+        record.is_set && !command->reactivate && ledger_has(ledger, FEATURE_EXPLICIT_REACTIVATION);
     return record;
 }
 

@@ -18,6 +18,7 @@
 #include "commands/command.h"
 #include "commands/dispatch.h"
 #include "commands/stock/adjustments.h"
+#include "commands/stock/retirement.h"
 
 static enum ledger_verdict check_is_pending(const struct adjustment_slot *slot,
                                             struct ledger_result *result)
@@ -51,12 +52,22 @@ static const struct stock_slot *load_and_report_stock(struct approval *approval)
     return level;
 }
 
-/* A SetStock revives a retired stock level, unless it is a feed row. The requester did not ask for
- * that if the retirement came later. */
+/* A SetStock from before ledger version 8 keeps its meaning: it creates an active stock level, and
+ * reactivates a retired one unless it is a feed row. */
+static void restore_reactivation(struct approval *approval, const struct stock_slot *level)
+{
+    if (ledger_has(approval->ledger, FEATURE_EXPLICIT_REACTIVATION) &&
+        !approval->slot->record.keeps_retirement) {
+        approval->requested.reactivate |=
+            !level->found || !ledger_is_feed_row(&approval->requested);
+    }
+}
+
+/* The requester cannot have meant to end a retirement that came later. */
 static bool undoes_later_retirement(const struct approval *approval, const struct stock_slot *level)
 {
     return ledger_has(approval->ledger, FEATURE_INHERITED_RETIREMENT) && level->record.retired &&
-           !ledger_is_feed_row(&approval->requested) &&
+           ledger_asks_reactivation(approval->ledger, &approval->requested) &&
            !ledger_was_retired_at_request(approval->ledger, approval->slot);
 }
 
@@ -70,6 +81,7 @@ static enum ledger_verdict check_set(struct approval *approval)
     struct approved_observation *observation = &approval->observation;
     const struct stock_slot *level = load_and_report_stock(approval);
     assert(record->is_set && !record->is_superseded);
+    restore_reactivation(approval, level);
     if (undoes_later_retirement(approval, level)) {
         approval->result->message =
             "the stock level was retired after this adjustment was requested; reject it, and "

@@ -248,7 +248,7 @@ static void note_largest_change(struct ledger *ledger, const struct stock_slot *
 
 void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
                                 const struct stock_slot *level,
-                                const struct observation *observation,
+                                const struct observation *observation, bool revives,
                                 struct imported_level_slot slot)
 {
     const struct stock_record *stock = &level->record;
@@ -265,8 +265,8 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
     if (!observation->is_feed || !level->found || observation_changes(observation)) {
         imported->flags |= IMPORTED_CHANGE;
     }
-    if (stock->retired && !observation->is_feed) {
-        imported->flags |= IMPORTED_REVIVAL;
+    if (revives) {
+        imported->flags |= IMPORTED_REVIVAL | IMPORTED_CHANGE;
     }
     imported->as_of_ms = ledger_as_sent(ledger, command)->as_of_ms;
     imported->quantity = command->quantity;

@@ -72,7 +72,7 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
  * ledger_note_imported_policy also updates the stock level's policy tags. */
 void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
                                 const struct stock_slot *level,
-                                const struct observation *observation,
+                                const struct observation *observation, bool revives,
                                 struct imported_level_slot slot);
 void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
                                  struct stock_slot *level);

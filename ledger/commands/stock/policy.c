@@ -3,8 +3,8 @@
  * change.
  *
  * A policy is a setting of one stock level, such as its safety stock. SetPolicy changes only the
- * policies that the command specifies. A retired SKU is not sold or listed until SetStock revives
- * it, but its existing holds remain.
+ * policies that the command specifies. A retired SKU is not sold or listed until a SetStock
+ * reactivates it (retirement.h), but its existing holds remain.
  */
 #include <assert.h>
 

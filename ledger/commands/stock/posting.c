@@ -21,6 +21,7 @@
 #include "commands/lots/lot_movements.h"
 #include "commands/stock/movement.h"
 #include "commands/stock/past.h"
+#include "commands/stock/retirement.h"
 #include "commands/stock/unusual.h"
 #include "queries/changes.h"
 #include "records/store_access.h"
@@ -136,7 +137,7 @@ static void write_alert(struct ledger *ledger, const struct posting *cause, enum
     const struct posting alert = {
         .stock = cause->stock, .op = op, .document = cause->document, .command = cause->command};
     struct history_record row;
-    assert(history_op_is_alarm(op) || op == HISTORY_UNUSUAL);
+    assert(history_op_is_alarm(op) || op == HISTORY_UNUSUAL || op == HISTORY_RETIRE);
     begin_row(&row, ledger, &alert);
     row.requested = op == HISTORY_UNUSUAL ? alert.stock->unusual_change : 0;
     finish_row(&row, &alert);
@@ -148,6 +149,11 @@ static inline void update_alerts(struct ledger *ledger, const struct posting *ca
     struct stock_slot *slot = cause->stock;
     if (cause->more_follows) {
         return;
+    }
+    if (slot->needs_retire_row) {
+        write_alert(ledger, &(struct posting){.stock = slot, .command = cause->command},
+                    HISTORY_RETIRE);
+        slot->needs_retire_row = false;
     }
     if (slot->unusual_change != 0) {
         write_alert(ledger, cause, HISTORY_UNUSUAL);
@@ -212,12 +218,16 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
     struct stock_slot *slot = posting->stock;
     struct stock_record *stock = &slot->record;
     struct history_record row;
+    bool is_new = !slot->found;
+    if (is_new) {
+        stock->retired = ledger_starts_retired(ledger, slot->key.sku, posting->command);
+        slot->needs_retire_row = stock->retired;
+    }
     begin_row(&row, ledger, posting);
     if (!quantities_are_valid(history_after(&row))) {
         report_invalid_posting(ledger, posting);
         return;
     }
-    bool is_new = !slot->found;
     if (is_new) {
         stock->version = 1;
         stock->created_ms = ledger_now_ms(ledger);

@@ -1,8 +1,6 @@
 /* retirement.c - see retirement.h. */
 #include "commands/stock/retirement.h"
 
-#include "commands/stock/posting.h"
-#include "commands/stock/stock.h"
 #include "records/store_access.h"
 
 struct active_search {
@@ -30,36 +28,36 @@ static bool find_active_level(void *context, struct bytes key, struct bytes valu
     return !search->found;
 }
 
-static bool has_active_level(struct ledger *ledger, struct bytes sku)
+static struct active_search search_levels(struct ledger *ledger, struct bytes sku)
 {
     struct active_search search = {.ledger = ledger, .sku = sku};
     struct ledger_key first;
     ledger_key_stock(&first, (struct stock_key){sku, 1});
-    ledger_scan(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&first), bytes_of(NULL, 0),
+    ledger_scan(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&first), bytes_of(nullptr, 0),
                 find_active_level, &search);
-    ledger_touch(ledger, search.examined);
-    return search.found;
+    return search;
 }
 
-void ledger_inherit_retirement(struct ledger *ledger, const struct ledger_command *command,
-                               struct stock_key source, uint32_t warehouse)
+static bool are_all_retired(struct active_search search)
 {
-    if (warehouse == source.warehouse || !ledger_has(ledger, FEATURE_INHERITED_RETIREMENT)) {
-        return;
+    return search.examined != 0 && !search.found;
+}
+
+bool ledger_is_retired_everywhere(struct ledger *ledger, struct bytes sku)
+{
+    const struct active_search search = search_levels(ledger, sku);
+    ledger_touch(ledger, search.examined);
+    return are_all_retired(search);
+}
+
+bool ledger_starts_retired(struct ledger *ledger, struct bytes sku,
+                           const struct ledger_command *command)
+{
+    if (ledger_precedes(ledger, FEATURE_EXPLICIT_REACTIVATION) &&
+        are_all_retired(search_levels(ledger, sku))) {
+        ledger_note_upcoming(ledger, UPCOMING_NEW_LEVEL);
     }
-    struct stock_slot *target =
-        ledger_load_stock(ledger, (struct stock_key){source.sku, warehouse});
-    if (target->found || !ledger_load_stock(ledger, source)->record.retired ||
-        has_active_level(ledger, source.sku)) {
-        return;
-    }
-    ledger_post(ledger, &(struct posting){.stock = target,
-                                          .op = HISTORY_CREATE,
-                                          .document = command->transfer_id,
-                                          .command = command});
-    if (target->found) { /* it is not after a storage error */
-        const struct stock_record before = target->record;
-        target->record.retired = true;
-        ledger_record_edit(ledger, target, &before, command, false);
-    }
+    return ledger_has(ledger, FEATURE_EXPLICIT_REACTIVATION) &&
+           (command == nullptr || !command->reactivate) &&
+           ledger_is_retired_everywhere(ledger, sku);
 }

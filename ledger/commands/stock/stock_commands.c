@@ -24,6 +24,7 @@
 #include "commands/stock/cutoffs.h"
 #include "commands/stock/imports.h"
 #include "commands/stock/limits.h"
+#include "commands/stock/retirement.h"
 
 struct stock_command {
     struct ledger *ledger;
@@ -241,7 +242,21 @@ static void explain_observation(const struct stock_command *set)
                  PHRASE_NOT_BLOCKED " the %" PRId64 " without a lot; count the stock level by lot",
                  stock->on_hand - stock->in_lots);
         set->result->message = ledger->message;
+    } else if (stock->retired && !observation->is_feed && set->result->message == nullptr) {
+        set->result->message =
+            "the stock level is retired, so its units are not on sale; to sell them, reactivate it";
     }
+}
+
+/* Returns whether the SetStock ends a retirement: that of its stock level or, if it creates one,
+ * that of the SKU. */
+static bool ends_retirement(const struct stock_command *set)
+{
+    const struct stock_slot *level = set->posting.stock;
+    if (level->found) {
+        return level->record.retired && ledger_asks_reactivation(set->ledger, set->command);
+    }
+    return set->command->reactivate && ledger_is_retired_everywhere(set->ledger, level->key.sku);
 }
 
 static void apply_set(struct stock_command *set)
@@ -250,10 +265,12 @@ static void apply_set(struct stock_command *set)
     struct stock_slot *stock = set->posting.stock;
     const struct observation *observation = &set->observation;
     assert(!exceeds_adjustment_limit(set) && !has_version_mismatch(set));
+    bool revives = ends_retirement(set);
     if (observation->import != 0) {
-        ledger_note_imported_stock(ledger, set->command, stock, observation, set->imported);
+        ledger_note_imported_stock(ledger, set->command, stock, observation, revives,
+                                   set->imported);
     }
-    if (stock->record.retired && !observation->is_feed) {
+    if (revives && stock->found) {
         const struct stock_record before = stock->record;
         stock->record.retired = false;
         set->result->revived = true;
@@ -296,6 +313,10 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
          * If such a feed is newer than this SetStock, record that 0 first. The + 1 excludes a feed
          * with the same time. */
         ledger_observe_cutoff(ledger, level, set.observation.time_ms + 1);
+    }
+    if (ledger_precedes(ledger, FEATURE_EXPLICIT_REACTIVATION) && approved == nullptr &&
+        ends_retirement(&set)) {
+        ledger_note_upcoming(ledger, UPCOMING_REACTIVATION);
     }
     result->verdict = is_undone ? LEDGER_IMPORT_UNDONE : check_set(&set, approved);
     if (ledger_should_apply(ledger, result) && !set.observation.is_inconclusive) {

@@ -8,8 +8,8 @@
  *
  * From ledger version 4 on, a closed transfer is kept under a separate key for as long as closed
  * orders are kept (the setting order_retention). The transfer's id can be reused immediately, and
- * the next transfer that closes with that id replaces the record. History rows carry the transfer
- * id.
+ * the next transfer that closes with that id replaces the record. Only a supplier's delivery needs
+ * `reuse_id` for that, because it would create its units twice. History rows carry the transfer id.
  */
 #include <assert.h>
 
@@ -58,6 +58,17 @@ static struct transfer_slot *load_transfer(struct ledger *ledger, struct bytes i
     return transfer;
 }
 
+/* Returns false if no closed transfer has the id. The record is valid until the next store read. */
+static bool read_closed_transfer(struct ledger *ledger, struct bytes id,
+                                 struct transfer_record *transfer)
+{
+    struct ledger_key key;
+    struct bytes value;
+    ledger_key_of(&key, LEDGER_KIND_CLOSED_TRANSFER, id);
+    return ledger_get(ledger, &key, &value) &&
+           transfer_record_decode(value, transfer, &ledger->decoded_transfer_lines, &ledger->error);
+}
+
 /* Stores a closed transfer, replacing any earlier one with the same id. */
 static void store_closed_transfer(struct ledger *ledger, struct bytes id,
                                   struct transfer_record *transfer)
@@ -65,11 +76,8 @@ static void store_closed_transfer(struct ledger *ledger, struct bytes id,
     struct transfer_record previous_transfer;
     struct ledger_key key;
     struct ledger_key purge;
-    struct bytes value;
     ledger_key_of(&key, LEDGER_KIND_CLOSED_TRANSFER, id);
-    if (ledger_get(ledger, &key, &value) &&
-        transfer_record_decode(value, &previous_transfer, &ledger->decoded_transfer_lines,
-                               &ledger->error)) {
+    if (read_closed_transfer(ledger, id, &previous_transfer)) {
         ledger_key_purge(&purge, previous_transfer.purge_ms, LEDGER_KIND_CLOSED_TRANSFER, id);
         ledger_remove_row(ledger, &purge);
     }
@@ -175,7 +183,7 @@ static void post_arrival(struct shipment *shipment, struct transfer_line *shippe
     }
     arrival.posting.from_outside = transfer->from_outside;
     if (!transfer->from_outside) {
-        ledger_inherit_retirement(shipment->ledger, shipment->command, STOCK_KEY_OF(shipped),
+        legacy_inherit_retirement(shipment->ledger, shipment->command, STOCK_KEY_OF(shipped),
                                   warehouse);
         arrival.departure = &shipped->departure;
         arrival.source = STOCK_KEY_OF(shipped);
@@ -207,14 +215,44 @@ static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t
 
 /* ---- ShipTransfer ---- */
 
+/* Returns whether the command announces a supplier's delivery that its warehouse has received. */
+static bool repeats_delivery(struct ledger *ledger, const struct ledger_command *command)
+{
+    struct transfer_record closed;
+    if (!command->from_outside || command->reuse_id ||
+        !read_closed_transfer(ledger, command->transfer_id, &closed)) {
+        return false;
+    }
+    if (ledger_has(ledger, FEATURE_UNIQUE_DELIVERIES)) {
+        ledger_touch(ledger, closed.line_count);
+    }
+    bool has_received = false;
+    for (uint32_t i = 0; i < closed.line_count; i++) {
+        has_received = has_received || closed.lines[i].received > 0;
+    }
+    return has_received && closed.from_outside &&
+           closed.to_warehouse == ledger_warehouse(command->to_warehouse);
+}
+
 static enum ledger_verdict check_ship(struct shipment *shipment)
 {
+    struct ledger *ledger = shipment->ledger;
     if (shipment->transfer->found) {
         shipment->result->message = "a transfer with this id is already in transit";
         return LEDGER_ALREADY_EXISTS;
     }
-    return ledger_check_departure(shipment->ledger, shipment->command, shipment->lines,
-                                  shipment->result);
+    if (ledger_has(ledger, FEATURE_UNIQUE_DELIVERIES) &&
+        repeats_delivery(ledger, shipment->command)) {
+        shipment->result->message =
+            "the warehouse has already received a delivery with this id; if this is a further "
+            "installment, send it with reuse_id and a new request id";
+        return LEDGER_ALREADY_EXISTS;
+    }
+    if (ledger_precedes(ledger, FEATURE_UNIQUE_DELIVERIES) &&
+        repeats_delivery(ledger, shipment->command)) {
+        ledger_note_upcoming(ledger, UPCOMING_DELIVERY);
+    }
+    return ledger_check_departure(ledger, shipment->command, shipment->lines, shipment->result);
 }
 
 static void apply_ship(struct shipment *shipment)
@@ -244,7 +282,7 @@ static void apply_ship(struct shipment *shipment)
                                                     .quantity = line->quantity,
                                                     .shipped = line->quantity};
         if (!command->from_outside) {
-            ledger_inherit_retirement(shipment->ledger, command, STOCK_KEY_OF(line),
+            legacy_inherit_retirement(shipment->ledger, command, STOCK_KEY_OF(line),
                                       transfer->record.to_warehouse);
             transfer->lines[i].departure =
                 ledger_post_departure(shipment->ledger, command, line, &transfer->lines[i].lots);

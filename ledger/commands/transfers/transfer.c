@@ -100,7 +100,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
         assert(line->warehouse != to);
-        ledger_inherit_retirement(ledger, command, STOCK_KEY_OF(line), to);
+        legacy_inherit_retirement(ledger, command, STOCK_KEY_OF(line), to);
         struct bytes lots = {NULL, 0};
         struct departure departure = ledger_post_departure(ledger, command, line, &lots);
         const struct posting posting = {

@@ -42,9 +42,22 @@ void ledger_close(struct ledger *ledger);
  * Simulations lower the limit so that they can reach it. All nodes must use the same value. */
 void ledger_bound_entries(struct ledger *ledger, uint32_t lines);
 
+/* The rules of the newest ledger version that refuse a command, or change its effect. The version
+ * before it reports them, so that an operator can fix the callers before the raise. */
+enum upcoming_rule : uint8_t {
+    UPCOMING_CANCEL,       /* FEATURE_CANCEL_KEEPS_SALES */
+    UPCOMING_REACTIVATION, /* FEATURE_EXPLICIT_REACTIVATION, for a retired stock level */
+    UPCOMING_NEW_LEVEL,    /* the same, for a new stock level */
+    UPCOMING_DELIVERY,     /* FEATURE_UNIQUE_DELIVERIES */
+    UPCOMING_LOT,          /* FEATURE_RECALLED_SPELLINGS */
+    UPCOMING_RULES,
+};
+
 struct ledger_result {
     enum ledger_verdict verdict;
     bool more; /* another result of the same batch follows */
+    /* A bit for each enum upcoming_rule that applies to the command. It is never stored. */
+    uint8_t upcoming_rules;
     /* In the overall result of a refused batch: the 1-based position of the refused command. */
     uint32_t refused;
     /* Details of the verdict, or NULL if ledger_verdict_text is enough. */

@@ -888,6 +888,9 @@ struct adjustment_record {
      * SetStock and AdjustStock could wait, and the members above describe them fully. */
     struct bytes command;
     int64_t orders_until_ms; /* copied from the command, so that a time rewind corrects it */
+    /* True for a SetStock without `reactivate` that was requested at ledger version 8 or later. An
+     * earlier one has the same command, but reactivates. */
+    bool keeps_retirement;
 };
 
 /* Returns when the adjustment's quantity was observed, or its movement occurred. */

@@ -85,6 +85,7 @@
  * till (the caller lacks the role stock), lasting (the id is kept for order_retention)
  * last-index=N (set and policy; the entries have the indexes 2, 4, 6 and so on)
  * into=WAREHOUSE as=CONDITION discard (receive and return)
+ * reactivate (set), reuse_id (ship)
  *
  * Commands that need a request id get a fresh one unless they say id= or no-id; adjust has the
  * reason TEST unless it says reason=.

@@ -114,6 +114,10 @@ static bool read_observation_option(const struct fixture *fixture, const struct 
         command->unless_confirmed = true;
     } else if (strcmp(word, "dry-run") == 0) {
         command->dry_run = true;
+    } else if (strcmp(word, "reactivate") == 0) {
+        command->reactivate = true;
+    } else if (strcmp(word, "reuse_id") == 0) {
+        command->reuse_id = true;
     } else if (strcmp(word, "lasting") == 0) {
         command->lasting_id = true;
     } else if (strcmp(word, "till") == 0) {

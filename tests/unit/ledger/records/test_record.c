@@ -302,12 +302,16 @@ static void damage_is_refused(void **state)
     history_record_encode(&value, &approved);
     check_every_damage(&value, 4, take_history);
     adjustment_record_encode(&value, &adjustment);
-    check_every_damage(&value, 3, take_adjustment);
+    check_every_damage(&value, 4, take_adjustment);
     struct adjustment_record observing = adjustment;
     observing.from = (struct row_link){7, 1};
     observing.import_id = TEXT("feed");
     adjustment_record_encode(&value, &observing);
-    check_every_damage(&value, 3, take_adjustment);
+    check_every_damage(&value, 4, take_adjustment);
+    observing.command = TEXT("command");
+    observing.keeps_retirement = true;
+    adjustment_record_encode(&value, &observing);
+    check_every_damage(&value, 4, take_adjustment);
     count_line_encode(&value,
                       &(struct count_line){.is_counted = true, .expected = -3, .from = {7, 1}});
     check_every_damage(&value, 4, take_count_line);
@@ -379,7 +383,7 @@ static void records_of_version_5_refuse_damage(void **state)
     waiting.from = (struct row_link){7, 1};
     waiting.command = TEXT("command");
     adjustment_record_encode(&value, &waiting);
-    check_every_damage(&value, 3, take_adjustment);
+    check_every_damage(&value, 4, take_adjustment);
     count_line_encode(
         &value,
         &(struct count_line){.is_counted = true, .from = {7, 1}, .contributors = TEXT("\0\0")});

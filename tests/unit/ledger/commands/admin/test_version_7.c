@@ -59,6 +59,8 @@ static const struct fixture_case cases[] = {
      "return o A=2 => OK RETURNED\n"
      "cancel o => OK replayed RETURNED existed\n"},
     {"an order whose last shipment closed it is cancelled as before",
+     "version 1\n"
+     "raise 7 => OK\n"
      "set A 10 => OK 10/0 v1\n"
      "reserve short A=5 confirm => OK ACTIVE\n"
      "deduct short A=2 final => OK DEDUCTED\n"
@@ -68,7 +70,9 @@ static const struct fixture_case cases[] = {
      "deduct reduced => OK DEDUCTED\n"
      "cancel reduced => OK RETURNED existed\n"
      "stock A => 10/0 v5\n"},
-    {"other orders are cancelled as before", "set A 10 => OK 10/0 v1\n"
+    {"other orders are cancelled as before", "version 1\n"
+                                             "raise 7 => OK\n"
+                                             "set A 10 => OK 10/0 v1\n"
                                              "reserve unconfirmed A=5 => OK ACTIVE\n"
                                              "deduct unconfirmed A=2 => OK ACTIVE\n"
                                              "cancel unconfirmed => OK RETURNED existed\n"
@@ -134,6 +138,8 @@ static const struct fixture_case cases[] = {
      "set A 0 => OK 0/0 v4\n"
      "history A => CORRECTION(2,0) DEDUCT(0,0) CORRECTION(2,0) DEDUCT(0,0) SET(0,0)\n"},
     {"a return to a new stock level keeps a retired SKU off sale",
+     "version 1\n"
+     "raise 7 => OK\n"
      "set A 10 => OK 10/0 v1\n"
      "set AB@2 1 => OK 1/0 v1\n"
      "sell o A=3 => OK DEDUCTED\n"
@@ -142,7 +148,9 @@ static const struct fixture_case cases[] = {
      "stock A@2 => 1/0 v2 retired\n"
      "availability A@2 => CREATE:0>0 RETIRE:0>0 RETURN:0>0\n"
      "set A@2 1 => OK 1/0 v2\n"},
-    {"so do transfers, but not a new delivery", "set A 10 => OK 10/0 v1\n"
+    {"so do transfers, but not a new delivery", "version 1\n"
+                                                "raise 7 => OK\n"
+                                                "set A 10 => OK 10/0 v1\n"
                                                 "ship t A=2 to=2 => OK\n"
                                                 "retire A => OK 8/0 v2 retired\n"
                                                 "retire A@2 => OK 0/0 v1 incoming=2 retired\n"
@@ -154,7 +162,9 @@ static const struct fixture_case cases[] = {
                                                 "stock A@4 => 1/0 v2 retired\n"
                                                 "stock A@5 => 0/0 v1 incoming=1 retired\n"
                                                 "stock A@6 => 0/0 v1 incoming=1\n"},
-    {"the new stock level is active if any other one is", "set A 10 => OK 10/0 v1\n"
+    {"the new stock level is active if any other one is", "version 1\n"
+                                                          "raise 7 => OK\n"
+                                                          "set A 10 => OK 10/0 v1\n"
                                                           "set A@9 0 => OK 0/0 v1\n"
                                                           "sell o A=3 => OK DEDUCTED\n"
                                                           "retire A => OK 7/0 v2 retired\n"
@@ -174,7 +184,7 @@ static const struct fixture_case cases[] = {
      "set A 12 version=1 last-index=2 => VERSION_MISMATCH 10/0 v1 retired\n"
      "policy A safety=3 last-index=2 => VERSION_MISMATCH 10/0 v1 retired\n"
      "set A 12 last-index=0 => VERSION_MISMATCH 10/0 v1 retired\n"
-     "set A 12 last-index=4 => OK 12/0 v2\n"
+     "set A 12 last-index=4 => OK 12/0 v2 retired\n"
      "set B 1 last-index=4 => VERSION_MISMATCH\n"},
     {"a retry is not compared by expected_last_index",
      "set A 10 => OK 10/0 v1\n"
@@ -183,6 +193,8 @@ static const struct fixture_case cases[] = {
      "set A 12 id=r last-index=6 => OK replayed 12/0 v2\n"
      "stock A => 7/0 v3\n"},
     {"an approval does not undo a later retirement",
+     "version 1\n"
+     "raise 7 => OK\n"
      "set A 10 => OK 10/0 v1\n"
      "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
      "set A 20 actor=tom => AWAITS_APPROVAL ...\n"
@@ -191,7 +203,9 @@ static const struct fixture_case cases[] = {
      "reject 1 actor=mia => OK\n"
      "set A 20 actor=tom => AWAITS_APPROVAL ...\n"
      "approve 2 actor=mia => OK 20/0 v2\n"},
-    {"nor one by an undo", "set A 10 => OK 10/0 v1\n"
+    {"nor one by an undo", "version 1\n"
+                           "raise 7 => OK\n"
+                           "set A 10 => OK 10/0 v1\n"
                            "retire A => OK 10/0 v1 retired\n"
                            "set A 10 import=i => OK ...\n"
                            "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"

@@ -375,9 +375,11 @@ static void units_that_may_escape_a_recall_have_a_warning(void **state)
     (void)state;
     struct fixture fixture;
     fixture_open(&fixture);
-    fixture_run(&fixture, TWO_LOTS "set A@2 1 => OK ...\n");
+    fixture_run(&fixture, TWO_LOTS "set A@2 1 => OK ...\n"
+                                   "lot A l-1 => OK\n");
     expect_warning(&fixture, "block A L1", "also has units without a lot");
     expect_warning(&fixture, "adjust A +1 lot=l-1", "under another name");
+    expect_warning(&fixture, "lot A L.1", "resembles lot \"L1\"");
     expect_warning(&fixture, "set A 22 lot=L1:10 lot=L2:10 lot=L.1:2", "under another name");
     fixture_run(&fixture, "sell o A=1 lot=L1 force => OK ...\n");
     expect_warning(&fixture, "set A 22", "went back to their lot");

@@ -82,7 +82,7 @@ static const struct fixture_case cases[] = {
     {"a stock is made, and brought back",
      TWO_NEEDED "retire A => OK 600/0 v1 retired\n"
                 "set B 100 version=0 actor=tom => AWAITS_APPROVAL #1\n"
-                "set A 10 actor=tom => AWAITS_APPROVAL #2 600/0 v1 retired\n"
+                "set A 10 actor=tom reactivate => AWAITS_APPROVAL #2 600/0 v1 retired\n"
                 "approve 1 actor=mia => OK 100/0 v1\n"
                 "approve 2 actor=mia => OK 10/0 v2\n"},
     {"what can't be done now does not wait",

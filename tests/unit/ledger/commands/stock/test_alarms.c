@@ -82,13 +82,13 @@ static void policies_and_their_end_are_told(void **state)
            "policy A low=5 => OK 5/0 v1 low=5\n",
            "LOW A 5-0-0<=5 | ");
     expect(&fixture, "retire A => OK 5/0 v1 low=5 retired\n", "RECOVERED A 5-0-0<=5 | ");
-    expect(&fixture, "set A 5 => OK 5/0 v1 low=5\n", "LOW A 5-0-0<=5 | ");
+    expect(&fixture, "set A 5 reactivate => OK 5/0 v1 low=5\n", "LOW A 5-0-0<=5 | ");
     expect(&fixture, "policy A low=0 => OK 5/0 v1\n", "RECOVERED A 5-0-0<=0 | ");
     /* Back and full at once is no alarm between. */
     expect(&fixture,
            "policy A low=5 => OK 5/0 v1 low=5\n"
            "retire A => OK 5/0 v1 low=5 retired\n"
-           "set A 50 => OK 50/0 v2 low=5\n",
+           "set A 50 reactivate => OK 50/0 v2 low=5\n",
            "LOW A 5-0-0<=5 | RECOVERED A 5-0-0<=5 | ");
     fixture_close(&fixture);
 }

@@ -11,7 +11,7 @@ static const struct fixture_case cases[] = {
      "policy L safety=4 => OK 10/0 v1 safety=4\n"
      "retire L => OK 10/0 v1 safety=4 retired\n"
      "retire L => OK 10/0 v1 safety=4 retired\n"
-     "set L 10 => OK 10/0 v1 safety=4\n"
+     "set L 10 reactivate => OK 10/0 v1 safety=4\n"
      "availability L => SET:0>10 POLICY:10>6 RETIRE:6>0! REVIVE:0>6!\n"},
     {"before version 4 they have none", "version 1\n"
                                         "raise 3 => OK\n"
@@ -24,7 +24,7 @@ static const struct fixture_case cases[] = {
     {"a revival to 0 is never in stock",
      "set L 10 => OK 10/0 v1\n"
      "retire L => OK 10/0 v1 retired\n"
-     "set L 0 => OK 0/0 v2\n"
+     "set L 0 reactivate => OK 0/0 v2\n"
      "availability L => SET:0>10 RETIRE:10>0! REVIVE:0>10 SET:10>0\n"},
     {"units that pass from one order to another do not cross zero",
      "set A 2 => OK 2/0 v1\n"

@@ -145,7 +145,7 @@ static const struct fixture_case cases[] = {
      "set A 0 as-of=-1m net-confirmed => OK 0/0 v1\n"
      "sell y A=5000 force till => OK DEDUCTED\n"
      "deduct x force till occurred=-15m => OK DEDUCTED\n"
-     "cancel x till => OK RETURNED existed | A 5000>100 LIMIT_EXCEEDED\n"},
+     "return x till => OK RETURNED | A 5000>100 LIMIT_EXCEEDED\n"},
     {"an offset sale cannot erase another order's shortfall",
      WITH_APPROVALS "sell real A=1100 force till => OK DEDUCTED\n"
                     "sell x A=500 occurred=-2h till => OK DEDUCTED\n"

@@ -234,7 +234,7 @@ static const struct fixture_case cases[] = {
      "set E 0 as-of=-2m import=b => OK replayed existed 5/0 v3\n"
      "retire E => OK 5/0 v3 retired\n"
      "set E 6 as-of=-1m import=d => OK existed 6/0 v4 retired\n"
-     "set E 6 import=e => OK existed 6/0 v4\n"},
+     "set E 6 import=e reactivate => OK existed 6/0 v4\n"},
     {"a second shelf after a sale is refused",
      TEN "open c A => OK 1/0/0\n"
          "submit c A=6 => OK 1/1/0\n"

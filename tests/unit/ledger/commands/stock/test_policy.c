@@ -89,10 +89,10 @@ static const struct fixture_case cases[] = {
      "retire A => OK 10/0 v1 safety=1 retired\n"
      "adjust A -3 => OK 7/0 v2 safety=1 retired\n"
      "set A 5 version=9 => VERSION_MISMATCH 7/0 v2 safety=1 retired\n"
-     "set A 7 => OK 7/0 v2 safety=1\n"
+     "set A 7 reactivate => OK 7/0 v2 safety=1\n"
      "reserve o A=6 => OK ACTIVE\n"
      "retire A => OK 7/6 v2 safety=1 retired\n"
-     "set A 9 => OK 9/6 v3 safety=1\n"
+     "set A 9 reactivate => OK 9/6 v3 safety=1\n"
      "history A => SET(10,0) POLICY(10,0) RETIRE(10,0) ADJUST(7,0) REVIVE(7,0) RESERVE(7,6) "
      "RETIRE(7,6) REVIVE(7,6) SET(9,6)\n"},
 };

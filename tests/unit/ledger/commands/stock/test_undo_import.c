@@ -53,7 +53,7 @@ static const struct fixture_case cases[] = {
      TEN "mark A 2 as=damaged => OK 10/0 v1 damaged=2\n"
          "mark A 3 as=inspection => OK 10/0 v1 damaged=2 inspection=3\n"
          "retire A => OK 10/0 v1 damaged=2 inspection=3 retired\n"
-         "set A 1 import=i => OK existed 1/0 v2 inspection=1\n"
+         "set A 1 import=i reactivate => OK existed 1/0 v2 inspection=1\n"
          "undo i => OK restored=1 skipped=0\n"
          "stock A => 10/0 v3 damaged=2 inspection=3 retired\n"},
     {"a late movement that only the import included counts again",

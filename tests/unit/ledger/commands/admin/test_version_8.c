@@ -1,0 +1,252 @@
+/* test_version_8.c - the rules of ledger version 8, and how they meet those of version 7. */
+#include "fixture.h"
+
+static const struct fixture_case cases[] = {
+    {"Cancel keeps the shipped units, whatever closed the order",
+     "set A 20 => OK 20/0 v1\n"
+     "reserve whole A=5 confirm => OK ACTIVE\n"
+     "deduct whole => OK DEDUCTED\n"
+     "cancel whole => ORDER_CONFLICT DEDUCTED existed\n"
+     "reserve short A=5 confirm => OK ACTIVE\n"
+     "deduct short A=2 final => OK DEDUCTED\n"
+     "cancel short => ORDER_CONFLICT DEDUCTED existed\n"
+     "reserve reduced A=5 confirm => OK ACTIVE\n"
+     "release reduced A=3 => OK ACTIVE existed\n"
+     "deduct reduced => OK DEDUCTED\n"
+     "cancel reduced => ORDER_CONFLICT DEDUCTED existed\n"
+     "stock A => 11/0 v4\n"
+     "return whole A=4 => OK DEDUCTED\n"
+     "cancel whole => ORDER_CONFLICT DEDUCTED existed\n"
+     "return whole A=1 => OK RETURNED\n"
+     "cancel whole => OK replayed RETURNED existed\n"},
+    {"an order that was never confirmed is restocked", "set A 10 => OK 10/0 v1\n"
+                                                       "reserve held A=5 => OK ACTIVE\n"
+                                                       "deduct held => OK DEDUCTED\n"
+                                                       "cancel held => OK RETURNED existed\n"
+                                                       "sell sold A=5 => OK DEDUCTED\n"
+                                                       "cancel sold => OK RETURNED existed\n"
+                                                       "stock A => 10/0 v5\n"},
+    {"a Cancel from version 7 is recognized after the raise",
+     "version 1\n"
+     "raise 7 => OK\n"
+     "set A 10 => OK 10/0 v1\n"
+     "reserve o A=5 confirm => OK ACTIVE\n"
+     "deduct o => OK DEDUCTED\n"
+     "cancel o id=c => OK RETURNED existed\n"
+     "raise 8 => OK\n"
+     "cancel o id=c => OK replayed RETURNED existed\n"},
+    {"SetStock stores the quantity, and reactivates only with the flag",
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "wait 1h\n"
+     "set A 11 as-of=-2m => OK 11/0 v2 retired\n"
+     "set A 12 import=i => OK existed 12/0 v3 retired\n"
+     "set A 13 => OK 13/0 v4 retired\n"
+     "reserve o A=1 => SKU_NOT_FOUND ...\n"
+     "set A 13 reactivate => OK 13/0 v4\n"
+     "set A 14 reactivate => OK 14/0 v5\n"
+     "availability A => SET:0>10 RETIRE:10>0! SET:0>0 SET:0>0 SET:0>0 REVIVE:0>13! SET:13>14\n"},
+    {"a refused SetStock reactivates nothing",
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set A 5 reactivate version=7 => VERSION_MISMATCH 10/0 v1 retired\n"
+     "set A 5 reactivate as-of=-1m => COUNT_STALE 10/0 v1 retired\n"},
+    {"an undo retires only what its import reactivated",
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set A 12 import=kept => OK existed 12/0 v2 retired\n"
+     "set B 10 => OK 10/0 v1\n"
+     "retire B => OK 10/0 v1 retired\n"
+     "set B 12 import=revived reactivate => OK existed 12/0 v2\n"
+     "undo revived => OK ...\n"
+     "stock B => 10/0 v3 retired\n"
+     "undo kept => OK ...\n"
+     "history A => SET(10,0) RETIRE(10,0) SET(12,0) CORRECTION(10,0)\n"},
+    {"a feed row reactivates with the flag, once, and can be undone",
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "wait 1h\n"
+     "set A 10 import=i as-of=-1m reactivate => OK existed 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set A 10 import=i as-of=-1m reactivate => OK replayed existed 10/0 v1 retired\n"
+     "set A 10 import=j as-of=-30s reactivate => OK existed 10/0 v1\n"
+     "undo j => OK ...\n"
+     "stock A => 10/0 v1 retired\n"},
+    {"every new stock level of a retired SKU is retired",
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set AB@2 1 => OK 1/0 v1\n"
+     "wait 1h\n"
+     "set A@2 5 import=i as-of=-1m => OK 5/0 v1 retired\n"
+     "availability A@2 => SET:0>0 RETIRE:0>0\n"
+     "set A@3 5 => OK 5/0 v1 retired\n"
+     "ship po A=5 to=4 outside => OK\n"
+     "receive po A=2 => OK\n"
+     "stock A@4 => 2/0 v2 incoming=3 retired\n"
+     "receive po into=5 => OK\n"
+     "stock A@5 => 3/0 v1 retired\n"
+     "sell o A@6=1 force => OK DEDUCTED\n"
+     "set A@6 0 => OK 0/0 v2 retired\n"
+     "return o A@6=1 => OK RETURNED\n"
+     "stock A@6 => 1/0 v3 retired\n"
+     "adjust A@7 +5 force => OK 5/0 v1 retired\n"
+     "reserve p A@8=1 force confirm => OK ACTIVE\n"
+     "stock A@8 => 0/1 v1 confirmed=1 retired\n"
+     "transfer 9 A=1 force => OK\n"
+     "availability A@9 => IN:0>0 RETIRE:0>0\n"},
+    {"a new stock level is active if the SKU has none, or an active one",
+     "set A@3 1 => OK 1/0 v1\n"
+     "set A@9 1 => OK 1/0 v1\n"
+     "retire A@3 => OK 1/0 v1 retired\n"
+     "set A@5 1 => OK 1/0 v1\n"
+     "set B 1 => OK 1/0 v1\n"
+     "retire B => OK 1/0 v1 retired\n"
+     "set AB 1 => OK 1/0 v1\n"},
+    {"the flag creates an active stock level, which an undo retires",
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set A@2 5 import=i reactivate => OK 5/0 v1\n"
+     "set B 5 import=i reactivate => OK 5/0 v1\n"
+     "stock A => 10/0 v1 retired\n"
+     "undo i => OK ...\n"
+     "stock A@2 => 0/0 v2 retired\n"
+     "stock B => 0/0 v2\n"},
+    {"the row that a complete feed implies does not end a retirement",
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "wait 1h\n"
+     "complete i as-of=-10m in=2 => OK\n"
+     "set A@2 5 as-of=-20m => COUNT_STALE 0/0 v1 retired\n"},
+    {"version 7 has no flags", "version 1\n"
+                               "raise 7 => OK\n"
+                               "set A 10 reactivate => MALFORMED_COMMAND\n"
+                               "ship po A=1 to=1 outside reuse_id => MALFORMED_COMMAND\n"},
+    {"a retry is not compared by the flags",
+     "version 1\n"
+     "raise 7 => OK\n"
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set A 12 id=r => OK 12/0 v2\n"
+     "ship po A=1 to=1 outside id=s => OK\n"
+     "raise 8 => OK\n"
+     "set A 12 id=r reactivate => OK replayed 12/0 v2\n"
+     "ship po A=1 to=1 outside id=s reuse_id => OK replayed\n"},
+    {"a SetStock that was requested at version 7 keeps its meaning",
+     "version 1\n"
+     "raise 7 => OK\n"
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set B 1 => OK 1/0 v1\n"
+     "retire B => OK 1/0 v1 retired\n"
+     "set C 1 => OK 1/0 v1\n"
+     "set D 1 => OK 1/0 v1\n"
+     "retire D => OK 1/0 v1 retired\n"
+     "wait 1h\n"
+     "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+     "set A 20 actor=tom => AWAITS_APPROVAL ...\n"
+     "set B 20 actor=tom import=i as-of=-1m => AWAITS_APPROVAL ...\n"
+     "set C 20 actor=tom => AWAITS_APPROVAL ...\n"
+     "set D@2 20 actor=tom import=i as-of=-1m => AWAITS_APPROVAL ...\n"
+     "raise 8 => OK\n"
+     "retire C => OK 1/0 v1 retired\n"
+     "approve 1 actor=mia => OK 20/0 v2\n"
+     "approve 2 actor=mia => OK existed 20/0 v2 retired\n"
+     "approve 3 actor=mia => COUNT_STALE 1/0 v1 retired\n"
+     "approve 4 actor=mia => OK 20/0 v1\n"},
+    {"a SetStock that is requested at version 8 reactivates only with the flag",
+     "set A 10 => OK 10/0 v1\n"
+     "retire A => OK 10/0 v1 retired\n"
+     "set B 1 => OK 1/0 v1\n"
+     "set C 1 => OK 1/0 v1\n"
+     "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+     "set A 20 actor=tom => AWAITS_APPROVAL ...\n"
+     "set A@2 20 actor=tom => AWAITS_APPROVAL ...\n"
+     "set B 20 actor=tom => AWAITS_APPROVAL ...\n"
+     "set C 20 actor=tom reactivate => AWAITS_APPROVAL ...\n"
+     "retire B => OK 1/0 v1 retired\n"
+     "retire C => OK 1/0 v1 retired\n"
+     "approve 1 actor=mia => OK 20/0 v2 retired\n"
+     "approve 2 actor=mia => OK 20/0 v1 retired\n"
+     "approve 3 actor=mia => OK 20/0 v2 retired\n"
+     "approve 4 actor=mia => COUNT_STALE 1/0 v1 retired\n"
+     "set A 40 actor=tom reactivate => AWAITS_APPROVAL ...\n"
+     "approve 5 actor=mia => OK 40/0 v3\n"},
+    {"a delivery is booked once, unless it is an installment",
+     "ship po A=50 to=1 outside => OK\n"
+     "receive po => OK\n"
+     "ship po A=50 to=1 outside id=again => ALREADY_EXISTS\n"
+     "receive po => TRANSFER_STATE\n"
+     "stock A => 50/0 v2\n"
+     "ship po A=50 to=1 outside id=again reuse_id => ALREADY_EXISTS replayed\n"
+     "ship po A=5 to=1 outside reuse_id => OK\n"
+     "ship po A=5 to=1 outside reuse_id => ALREADY_EXISTS\n"
+     "receive po A=1 => OK\n"
+     "recall po => OK\n"
+     "ship po B=1 to=1 outside => ALREADY_EXISTS\n"},
+    {"the id of a delivery is free once its record is purged", "ship po A=50 to=1 outside => OK\n"
+                                                               "receive po => OK\n"
+                                                               "wait 91d\n"
+                                                               "tick\n"
+                                                               "ship po A=50 to=1 outside => OK\n"},
+    {"other uses of a closed transfer's id stay as they were", "ship po A=50 to=1 outside => OK\n"
+                                                               "receive po => OK\n"
+                                                               "ship po A=5 to=2 outside => OK\n"
+                                                               "recall po => OK\n"
+                                                               "ship po A=5 to=2 outside => OK\n"
+                                                               "receive po => OK\n"
+                                                               "ship po A=5 to=2 => OK\n"
+                                                               "receive po => OK\n"
+                                                               "ship po A=5 to=2 => OK\n"
+                                                               "receive po => OK\n"
+                                                               "ship po A=5 to=2 outside => OK\n"},
+    {"a delivery from version 7 counts", "version 1\n"
+                                         "raise 7 => OK\n"
+                                         "ship po A=50 to=1 outside => OK\n"
+                                         "receive po => OK\n"
+                                         "ship po A=50 to=1 outside => OK\n"
+                                         "receive po => OK\n"
+                                         "raise 8 => OK\n"
+                                         "ship po A=50 to=1 outside => ALREADY_EXISTS\n"},
+    {"a new lot may not differ from a recalled one only in separators",
+     "set A 5 lot=AB-123:5 => OK ...\n"
+     "block A AB-123 => OK ...\n"
+     "adjust A +1 lot=AB123 => LOT_CONFLICT ...\n"
+     "adjust A +1 lot=0a_b.1-23 => LOT_CONFLICT ...\n"
+     "adjust A +1 lot=AB--123- => LOT_CONFLICT ...\n"
+     "set A@2 1 lot=AB123:1 => LOT_CONFLICT ...\n"
+     "ship po A=1 to=1 outside => OK\n"
+     "receive po lot=AB123 => LOT_CONFLICT ...\n"
+     "open c => OK ...\n"
+     "submit c A=1 lot=AB123:1 => LOT_CONFLICT ...\n"
+     "lot-record A AB123 => absent\n"
+     "adjust A +1 lot=AB-1234 => OK ...\n"
+     "adjust A +1 lot=AB12 => OK ...\n"
+     "set B 1 lot=AB123:1 => OK ...\n"},
+    {"nor may a provisional one, unless it is recalled itself",
+     "set A 5 lot=AB-123:5 => OK ...\n"
+     "block A AB-123 => OK ...\n"
+     "sell o A=1 force lot=AB123 => OK ...\n"
+     "adjust A +1 lot=AB123 => LOT_CONFLICT ...\n"
+     "block A AB123 => OK ...\n"
+     "adjust A +1 lot=AB123 => OK ...\n"},
+    {"the lot is accepted after PutLot, or once the recall has ended",
+     "set A 5 lot=AB-123:5 => OK ...\n"
+     "block A AB-123 => OK ...\n"
+     "lot A AB123 => OK\n"
+     "adjust A +1 lot=AB123 => OK ...\n"
+     "adjust A +1 lot=A-B123 => LOT_CONFLICT ...\n"
+     "unblock A AB-123 => OK ...\n"
+     "adjust A +1 lot=A-B123 => OK ...\n"},
+    {"a lot from version 7 stays usable", "version 1\n"
+                                          "raise 7 => OK\n"
+                                          "set A 5 lot=AB-123:5 => OK ...\n"
+                                          "block A AB-123 => OK ...\n"
+                                          "adjust A +1 lot=AB123 => OK ...\n"
+                                          "raise 8 => OK\n"
+                                          "adjust A +1 lot=AB123 => OK ...\n"},
+};
+
+int main(void)
+{
+    return fixture_run_cases("ledger/version_8", cases, sizeof cases / sizeof cases[0], nullptr, 0);
+}
