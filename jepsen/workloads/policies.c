@@ -63,6 +63,7 @@ static void reactivate_sku(struct shop *shop, struct client *client, uint32_t cl
     set.command.warehouse = stock.warehouse;
     set.command.quantity = list->items[0].stock.on_hand;
     set.command.has_expected_version = true;
+    set.reactivate = true;
     set.command.expected_version = list->items[0].stock.version;
     shop_send_requests(shop, client, client_number, &set, 1, NULL);
 }

@@ -109,6 +109,8 @@ static void add_flags(struct buffer *out, const struct ledger_command *command)
         {command->discard, "discard"},
         {command->lost, "lost"},
         {command->from_outside, "outside"},
+        {command->reuse_id, "reuse_id"},
+        {command->reactivate, "reactivate"},
         {command->strict, "strict"},
         {command->net_of_confirmed, "net-confirmed"},
         {command->net_of_backordered, "net-backordered"},

@@ -93,8 +93,8 @@ static void a_raise_that_somebody_does_not_know(void **state)
     (void)state;
     struct scene scene;
     a_cluster_of(&scene, 3);
-    checks_may_raise(scene.checks, 0, 8);
-    scene_fails(&scene, CHECK_VERSION, "n1 would raise the ledger to version 8, and n1 runs");
+    checks_may_raise(scene.checks, 0, 9);
+    scene_fails(&scene, CHECK_VERSION, "n1 would raise the ledger to version 9, and n1 runs");
 }
 
 /* Who told it may have been replaced since: for as long as one goes by what was told. */

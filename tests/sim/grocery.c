@@ -13,8 +13,8 @@ enum { LONGEST_LIFE_MS = 8000, LONGEST_PERIOD_MS = 2000 };
 
 static struct bytes draw_lot(struct random *random)
 {
-    static const char *const lots[] = {"L1", "L10", "l1"};
-    return bytes_of_string(lots[sim_random_below(random, 3)]);
+    static const char *const lots[] = {"L1", "L10", "l1", "L-1"};
+    return bytes_of_string(lots[sim_random_below(random, 4)]);
 }
 
 static void put_lot(struct request *request, size_t place, int64_t expires_ms)

@@ -36,7 +36,7 @@ static int set(struct stock_state *stock, int64_t quantity)
         stock->version++;
     }
     stock->found = true;
-    stock->retired = false;
+    stock->retired = false; /* the workloads set a retired stock level only with `reactivate` */
     stock->on_hand = quantity;
     return HF_OK;
 }

@@ -16,6 +16,7 @@ void set_by_hand(struct shop *shop, struct episode *episode)
         state_lots(&request, shelf, observed_lots(shop, episode, shelf, command->quantity));
     }
     command->force = true;
+    command->reactivate = chance(episode, 70);
     if (chance(episode, 75)) {
         command->as_of_ms = stated_time(shop, episode);
         report(shop, episode, request);

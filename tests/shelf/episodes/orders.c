@@ -46,7 +46,8 @@ static void return_goods(struct shop *shop, struct episode *order)
         hold_again(shop, order);
         return;
     }
-    bool may_cancel = !order->has_refund || !shop_has_version(shop, 7);
+    bool may_cancel = shop_has_version(shop, 8) ? order->confirmed_ms == 0
+                                                : !order->has_refund || !shop_has_version(shop, 7);
     if (chance(order, 20) && may_cancel) {
         move_units(shop, order, order->shelf, GOOD, order->sold_units, "cancellation");
         note_sale(shop, order, -order->sold_units);
@@ -75,6 +76,12 @@ static void return_goods(struct shop *shop, struct episode *order)
 
 static void maybe_return(struct shop *shop, struct episode *order)
 {
+    bool has_shipped = order->sold_units != 0 && order->confirmed_ms != 0 && !order->uses_second_id;
+    if (has_shipped && order->reports_finished == order->reports_made &&
+        shop_has_version(shop, 7)) {
+        /* A clerk cancels the order too late. Its units are with the customer. */
+        (void)ask(shop, order_request(LEDGER_CANCEL, order, 0));
+    }
     if (order->sold_units != 0 && chance(order, 40)) {
         shop_continue(shop, order, 20, return_goods);
     }

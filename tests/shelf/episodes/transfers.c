@@ -24,12 +24,41 @@ static void receive(struct shop *shop, struct episode *transfer)
     report_movement(shop, transfer, request);
 }
 
+static void end_journey(struct shop *shop, struct episode *transfer);
+
+static struct request delivery_request(const struct episode *delivery, int64_t units)
+{
+    struct request request = transfer_request(LEDGER_SHIP_TRANSFER, delivery, units);
+    request.command.from_outside = true;
+    request.command.to_warehouse = delivery->shelf->warehouse;
+    return request;
+}
+
+/* After a delivery was received, the supplier sends an installment, or a clerk enters the delivery
+ * again. Unless the ledger refuses the latter, it books units that never came. */
+static void reuse_delivery_id(struct shop *shop, struct episode *delivery)
+{
+    int64_t units = draw(delivery, 1, shop->plan.usual_units);
+    struct request request = delivery_request(delivery, units);
+    if (chance(delivery, 50)) {
+        delivery->units = units;
+        request.command.reuse_id = true;
+        report_movement(shop, delivery, request);
+        shop_continue(shop, delivery, 15, end_journey);
+    } else if (delivery->reports_finished == delivery->reports_made) {
+        (void)ask(shop, request);
+        (void)ask(shop, transfer_request(LEDGER_RECEIVE_TRANSFER, delivery, 0));
+    }
+}
+
 static void end_journey(struct shop *shop, struct episode *transfer)
 {
     if (chance(transfer, 75)) {
         receive(shop, transfer);
         if (transfer->units != 0) {
             shop_continue(shop, transfer, 10, end_journey);
+        } else if (transfer->is_from_outside && shop_has_version(shop, 7) && chance(transfer, 40)) {
+            shop_continue(shop, transfer, 10, reuse_delivery_id);
         }
         return;
     }
@@ -72,9 +101,7 @@ void order_from_supplier(struct shop *shop, struct episode *delivery)
 {
     delivery->is_from_outside = true;
     delivery->units = draw(delivery, 1, shop->plan.usual_units);
-    struct request request = transfer_request(LEDGER_SHIP_TRANSFER, delivery, delivery->units);
-    request.command.from_outside = true;
-    request.command.to_warehouse = delivery->shelf->warehouse;
+    struct request request = delivery_request(delivery, delivery->units);
     request.command.expected_at_ms = shop->now_ms + 10 * shop->plan.step_ms;
     report_movement(shop, delivery, request);
     shop_continue(shop, delivery, 15, end_journey);

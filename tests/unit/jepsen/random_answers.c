@@ -150,6 +150,9 @@ static void encode(struct buffer *out, const struct asked *asked, struct bytes r
         .transfer_id = moves ? event->order : bytes_of(NULL, 0),
         .to_warehouse = moves ? event->to_warehouse : 0,
         .from_outside = event->from_outside,
+        /* As in the workloads. The history records neither flag. */
+        .reuse_id = event->from_outside,
+        .reactivate = event->function == FUNCTION_SET_STOCK,
         .replaces = returns ? bytes_of(NULL, 0) : event->other,
         .hold_again = returns ? event->other : bytes_of(NULL, 0),
         .sources = {.count = event->source_count},
