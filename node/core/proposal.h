@@ -19,7 +19,8 @@ enum proposal_failure {
     /* Leadership was lost after the proposal was submitted, or only some of its commands were
      * executed. */
     PROPOSAL_OUTCOME_UNKNOWN,
-    PROPOSAL_CANCELLED, /* cancelled by its owner before submission, and not executed */
+    PROPOSAL_CANCELLED,      /* cancelled by its owner before submission, and not executed */
+    PROPOSAL_VERSION_RAISED, /* not executed, because the ledger would be beyond last_version */
 };
 
 enum proposal_stage {
@@ -58,6 +59,10 @@ struct proposal {
      * space is below the disk reserve. */
     bool may_use_reserve;
     bool has_reservation; /* proposal_is_reservation is true for one of the commands */
+    /* The newest ledger version at which the commands mean what their sender asked for, or 0 if
+     * they always do. */
+    uint16_t last_version;
+    uint16_t raises_to; /* the version of a RaiseVersion, or 0 */
     /* When the caller stops waiting, on the core's clock, or 0 if it never does. The owner must
      * still set `cancelled` at that time. */
     uint64_t deadline_ms;

@@ -22,6 +22,7 @@ struct flight {
     uint64_t index;
     uint64_t term;
     uint64_t submitted_ms;
+    uint16_t raises_to; /* the highest of its proposals */
     struct proposal_queue proposals;
     struct proposal *current; /* proposal that receives the next result */
     bool is_traced;           /* at least one proposal has a `reached` callback */
@@ -130,9 +131,22 @@ static bool entry_has_space(const struct proposer *proposer, size_t lines, size_
            proposer->entry.len + more_bytes <= proposer->limits.entry_bytes;
 }
 
+/* Returns the highest ledger version at which the next entry may begin. The header has that of the
+ * applied state, which a flight may still raise. */
+static uint16_t version_after_flights(const struct proposer *proposer, uint16_t applied_version)
+{
+    uint16_t version = applied_version;
+    for (size_t i = 0; i < proposer->flight_count; i++) {
+        uint16_t raised =
+            proposer->flights[(proposer->flight_head + i) % LIMIT_INFLIGHT_ENTRIES].raises_to;
+        version = raised > version ? raised : version;
+    }
+    return version;
+}
+
 /* Moves as many waiting proposals as fit in one entry into the flight, and returns the number of
- * commands. Cancelled proposals fail with PROPOSAL_CANCELLED. */
-static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
+ * commands. Cancelled proposals fail, and so do those that `version` has outdated. */
+static uint32_t fill_entry(struct proposer *proposer, struct flight *flight, uint16_t version)
 {
     uint32_t commands = 0;
     uint32_t lines = 0;
@@ -150,7 +164,13 @@ static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
         waiting_take(&proposer->waiting, proposal, now_ms);
         if (proposal->cancelled) {
             end_failed(proposal, PROPOSAL_CANCELLED);
+        } else if (proposal->last_version != 0 && (proposal->last_version < version ||
+                                                   proposal->last_version < flight->raises_to)) {
+            end_failed(proposal, PROPOSAL_VERSION_RAISED);
         } else {
+            if (proposal->raises_to > flight->raises_to) {
+                flight->raises_to = proposal->raises_to;
+            }
             ledger_entry_append_encoded(&proposer->entry, buffer_bytes(&proposal->data));
             buffer_free(&proposal->data);
             commands += proposal->command_count;
@@ -177,11 +197,13 @@ static bool submit_one(struct proposer *proposer, struct error *error)
     struct flight *flight = &proposer->flights[slot];
     TAILQ_INIT(&flight->proposals);
     flight->is_traced = false;
-    uint32_t commands = fill_entry(proposer, flight);
+    flight->raises_to = 0;
+    uint32_t commands =
+        fill_entry(proposer, flight, version_after_flights(proposer, header.ledger_version));
     /* An entry without commands is needed only as a tick, or to record outage credit: time without
      * a leader, by which the ledger extends holds. */
     if (commands == 0 && !proposer->tick_wanted && header.outage_credit_ms == 0) {
-        return true; /* all proposals were cancelled */
+        return true; /* all proposals have failed */
     }
     proposer->tick_wanted = false;
     ledger_entry_finish(&proposer->entry, commands);

@@ -13,6 +13,7 @@
 
 #include "base/event_time.h"
 #include "base/limits.h"
+#include "command_description.h"
 #include "command_reader.h"
 #include "core/proposal.h"
 #include "holdfast/v1/ledger.pb-c.h"
@@ -28,7 +29,6 @@
 struct admission {
     struct hot_skus *hot_skus;
     struct command_reader *reader;
-    uint64_t ambiguous_total;
 };
 
 struct admission *admission_new(void)
@@ -51,11 +51,6 @@ struct hot_skus *admission_hot_skus(const struct admission *admission)
     return admission->hot_skus;
 }
 
-uint64_t admission_ambiguous_total(const struct admission *admission)
-{
-    return admission->ambiguous_total;
-}
-
 /* ---- one command ---- */
 
 /* The command that is being read. */
@@ -63,6 +58,7 @@ struct decoding {
     struct admission *admission;
     const char *request; /* name of the request message; NULL until one is read */
     struct ledger_command command;
+    uint8_t overridden; /* from command_drop_overrides */
 };
 
 /* Checks that the metadata is empty or a JSON object. The ledger does not check that, because it
@@ -139,6 +135,16 @@ static void set_actor(struct ledger_command *command, const struct admitted *adm
     }
 }
 
+/* Lets a program send `reactivate` and `reuse_id` before the ledger version is raised. The log must
+ * not have them until then, because the previous release does not know them. */
+static void drop_overrides(struct decoding *decoding, struct admitted *admitted)
+{
+    if (admitted->ledger_version < LEDGER_VERSION_OVERRIDES) {
+        decoding->overridden = command_drop_overrides(&decoding->command);
+        admitted->has_dropped_override |= decoding->overridden != 0;
+    }
+}
+
 /* Checks a valid command against the caller's permissions, its rate limits and read-only mode. */
 static bool is_permitted(struct ledger_command *command, const struct admitted *admitted,
                          struct error *error)
@@ -156,10 +162,10 @@ static bool is_permitted(struct ledger_command *command, const struct admitted *
            error_refuse(error, ERROR_PRECONDITION, "%s", admitted->read_only);
 }
 
-/* Refuses a return with both lines and `all`, and an ambiguous command if the ledger version does.
- * Clears `all`, which is neither logged nor hashed, so that a retry still matches if a newer
- * library adds it. */
-static bool check_line_selection(struct ledger_command *command, struct admitted *admitted,
+/* Refuses a return with both lines and `all`. From ledger version 7 on, also refuses a return with
+ * neither, and a Deduct with `final` and no lines. Clears `all`, which is neither logged nor
+ * hashed, so that a retry still matches if a newer library adds it. */
+static bool check_line_selection(struct ledger_command *command, const struct admitted *admitted,
                                  struct error *error)
 {
     bool is_return = command->kind == LEDGER_RETURN_ORDER;
@@ -168,12 +174,8 @@ static bool check_line_selection(struct ledger_command *command, struct admitted
         return command->line_count == 0 ||
                error_set(error, "ReturnOrder has both lines and `all`; send only one of them");
     }
-    if (command->line_count != 0 || !(is_return || command->final)) {
-        return true;
-    }
-    if (admitted->ledger_version < LEDGER_VERSION_EXPLICIT_LINES) {
-        admitted->ambiguous = (struct ambiguous_commands){admitted->ambiguous.count + 1,
-                                                          command->order_id, command->actor};
+    if (command->line_count != 0 || !(is_return || command->final) ||
+        admitted->ledger_version < LEDGER_VERSION_EXPLICIT_LINES) {
         return true;
     }
     return error_set(error, "%s",
@@ -190,6 +192,9 @@ static void encode(struct decoding *decoding, struct admitted *admitted)
         admitted->hook->on_command(admitted->hook, admitted->command_count, command);
     }
     ledger_command_encode(&admitted->encoded, command);
+    if (admitted->ledger_version == LEDGER_VERSION_OVERRIDES - 1 && command->kind != LEDGER_BATCH) {
+        command_describe(&admitted->descriptions, command, decoding->overridden);
+    }
     admitted->command_count++;
     admitted->has_reservation |= proposal_is_reservation(command);
     admitted->has_return |= command->kind == LEDGER_RETURN_ORDER;
@@ -211,6 +216,7 @@ static bool admit(struct decoding *decoding, struct admitted *admitted, struct e
     command->authenticated = admitted->actor.len > 0 && command->request_id.len > 0 &&
                              admitted->ledger_version >= LEDGER_VERSION_REQUEST_OWNERS;
     set_actor(command, admitted);
+    drop_overrides(decoding, admitted);
     if (!ledger_command_check(command, &form, error) && form.verdict != LEDGER_OVERFLOW) {
         return false; /* an overflow is admitted, because the ledger reports it as a verdict */
     }
@@ -312,6 +318,7 @@ static bool admit_batch_command(void *context, struct message_reading *reading,
      * checked and encoded as a member of the batch. */
     if (batch->atomic) {
         set_actor(&batch->decoding.command, batch->admitted);
+        drop_overrides(&batch->decoding, batch->admitted);
         if (!ledger_batch_member_check(&batch->decoding.command, error) ||
             !check_line_selection(&batch->decoding.command, batch->admitted, error) ||
             !is_permitted(&batch->decoding.command, batch->admitted, error)) {
@@ -351,7 +358,7 @@ static bool admit_atomic(struct batch *batch, struct bytes message, struct admit
         admitted->needs_disk_reserve = members.needs_disk_reserve;
         admitted->has_reservation = members.has_reservation;
         admitted->has_return = members.has_return;
-        admitted->ambiguous = members.ambiguous;
+        admitted->has_dropped_override = members.has_dropped_override;
         batch->batch_command.kind = LEDGER_BATCH;
         batch->batch_command.commands =
             (struct ledger_commands){members.command_count, buffer_bytes(&members.encoded)};
@@ -359,6 +366,7 @@ static bool admit_atomic(struct batch *batch, struct bytes message, struct admit
         batch->decoding.command = batch->batch_command;
         ok = admit(&batch->decoding, admitted, error);
     }
+    admitted->descriptions = members.descriptions;
     buffer_free(&members.encoded);
     return ok;
 }
@@ -392,8 +400,6 @@ bool admission_execute(struct admission *admission, struct bytes message, struct
 bool admission_call(struct admission *admission, enum ledger_command_kind kind,
                     struct bytes message, struct admitted *admitted, struct error *error)
 {
-    bool ok = kind == 0 ? admission_execute(admission, message, admitted, error)
-                        : admission_command(admission, kind, message, admitted, error);
-    admission->ambiguous_total += ok ? admitted->ambiguous.count : 0;
-    return ok;
+    return kind == 0 ? admission_execute(admission, message, admitted, error)
+                     : admission_command(admission, kind, message, admitted, error);
 }

@@ -26,16 +26,6 @@ struct command_hook {
                        struct ledger_command *command);
 };
 
-/* A command is ambiguous if it is a ReturnOrder with neither lines nor `all`, or a Deduct with
- * `final` and no lines. It is admitted only below LEDGER_VERSION_EXPLICIT_LINES, for the whole
- * order. */
-struct ambiguous_commands {
-    uint32_t count;
-    /* Those of the last one. They point into the request or the caller. */
-    struct bytes order_id;
-    struct bytes actor;
-};
-
 /* The parameters and the result of admitting one call. The result is `encoded`, which holds the
  * commands back to back in the log's format. */
 struct admitted {
@@ -78,15 +68,17 @@ struct admitted {
     bool needs_disk_reserve;
     bool has_reservation; /* see struct proposal */
     bool has_return;
-    struct ambiguous_commands ambiguous;
+    /* True if a flag was dropped because ledger_version lacks the rule that it overrides. */
+    bool has_dropped_override;
+    /* At ledger version 7, a description for each result (command_description.h). The caller frees
+     * it. */
+    struct buffer descriptions;
 };
 
 struct admission *admission_new(void);
 void admission_free(struct admission *admission);
 /* Returns the per-SKU counts of admitted orders. The admission object owns them. */
 struct hot_skus *admission_hot_skus(const struct admission *admission);
-/* Returns the number of ambiguous commands that admission_call has admitted. */
-uint64_t admission_ambiguous_total(const struct admission *admission);
 
 /* Admits one command and appends it to `admitted`. `message` is the request message for `kind`,
  * such as a ReserveRequest. Returns false if the command is rejected. */

@@ -22,6 +22,7 @@
 #include "read_outcome.h"
 #include "result_reply.h"
 #include "telemetry/call_trace.h"
+#include "upcoming_rules.h"
 
 static void refuse_full(struct rpc_call *call)
 {
@@ -52,11 +53,14 @@ struct pending_command {
     enum pending_shape shape;
     struct claims claims;
     struct buffer reply;
+    struct buffer descriptions; /* see struct admitted */
+    struct reader undelivered;  /* the descriptions of the results that are still to come */
 };
 
 static void pending_command_free(struct pending_command *pending)
 {
     claims_release(&pending->claims);
+    buffer_free(&pending->descriptions);
     buffer_free(&pending->reply);
     free(pending);
 }
@@ -82,6 +86,9 @@ static void command_result(struct proposal *proposal, const struct ledger_result
     struct buffer *reply = &pending->reply;
     if (result->setting_changes.len != 0) {
         access_audit_settings(pending->requests->access, pending->call, result->setting_changes);
+    }
+    if (pending->descriptions.len != 0) {
+        upcoming_count(pending->requests->upcoming_totals, &pending->undelivered, result);
     }
     arena_reset(arena);
     if (pending->shape == PENDING_SINGLE) {
@@ -128,6 +135,10 @@ static void command_failed(struct proposal *proposal, enum proposal_failure fail
         break;
     case PROPOSAL_CANCELLED:
         fail_cancelled(pending->call);
+        break;
+    case PROPOSAL_VERSION_RAISED:
+        rpc_call_fail(pending->call, RPC_UNAVAILABLE,
+                      "the ledger version is being raised; nothing was executed, try again");
         break;
     }
     pending_command_free(pending);
@@ -180,14 +191,19 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
                      .caller = admitted->queue_key,
                      .may_use_reserve = !admitted->needs_disk_reserve,
                      .has_reservation = admitted->has_reservation,
+                     .last_version =
+                         admitted->has_dropped_override ? LEDGER_VERSION_OVERRIDES - 1 : 0,
                      .deadline_ms = deadline_ms != UINT64_MAX ? deadline_ms : 0},
         .requests = requests,
         .call = call,
         .shape = shape,
         .claims = *claims,
+        .descriptions = admitted->descriptions,
+        .undelivered = reader_of(buffer_bytes(&admitted->descriptions)),
     };
     *claims = (struct claims){0};
     admitted->encoded = (struct buffer){0};
+    admitted->descriptions = (struct buffer){0};
     /* The caller has just checked that this node is the leader. */
     if (core_propose(requests->core, &pending->proposal)) {
         requests_flag_on_cancel(call, &pending->proposal.cancelled);

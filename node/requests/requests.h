@@ -25,9 +25,10 @@ struct requests {
     /* The numbers of reads and of commands' permission checks that were given up as slow. */
     uint64_t slow_reads;
     uint64_t slow_checks;
-    struct arena arena;   /* memory for decoding the current request */
-    struct arena replies; /* memory for building the current reply */
-    bool is_stopping;     /* the node has received a stop signal */
+    uint64_t upcoming_totals[UPCOMING_RULES]; /* see upcoming_rules.h */
+    struct arena arena;                       /* memory for decoding the current request */
+    struct arena replies;                     /* memory for building the current reply */
+    bool is_stopping;                         /* the node has received a stop signal */
 };
 
 /* Validates and decodes a request. The result is valid until the next request is decoded. If the

@@ -31,8 +31,6 @@
 #include "service.h"
 #include "telemetry/call_trace.h"
 
-#define MAX_LOGGED_AMBIGUOUS_COMMANDS 1000
-
 static void refuse_leaderless(const struct requests *requests, struct rpc_call *call)
 {
     char reason[256];
@@ -132,20 +130,6 @@ static bool can_admit(struct ledger_service *service, struct rpc_call *call, str
     return true;
 }
 
-/* Lets an operator find the callers that a higher ledger version would refuse. */
-static void log_ambiguous(const struct ambiguous_commands *found)
-{
-    char order[LIMIT_ID_BYTES + 1];
-    char actor[LIMIT_TEXT_BYTES + 1];
-    snprintf(order, sizeof order, "%.*s", (int)found->order_id.len,
-             (const char *)found->order_id.data);
-    snprintf(actor, sizeof actor, "%.*s", (int)found->actor.len,
-             found->actor.len != 0 ? (const char *)found->actor.data : "");
-    log_warning("ambiguous command", LOG_TEXT("order", order), LOG_TEXT("actor", actor),
-                LOG_TEXT("message", "ledger version 7 refuses a ReturnOrder with neither lines nor "
-                                    "`all`, and a Deduct with `final` and no lines"));
-}
-
 /* Handles a single command or an Execute batch, as a slow_check_handler. The leader authenticates
  * the caller and sheds load. Then it validates, authorizes, encodes and proposes the commands. */
 static bool handle_commands(void *context, struct rpc_call *call, struct bytes message,
@@ -204,11 +188,6 @@ static bool handle_commands(void *context, struct rpc_call *call, struct bytes m
         if (authorization.has_admin_command && shape == PENDING_BATCH) {
             access_audit_batch(requests->access, call);
         }
-        if (admitted.ambiguous.count != 0 &&
-            admission_ambiguous_total(service->admission) - admitted.ambiguous.count <
-                MAX_LOGGED_AMBIGUOUS_COMMANDS) {
-            log_ambiguous(&admitted.ambiguous);
-        }
         /* The commands are decoded now. Check the disk space unless all of them are exempt. */
         if (!admitted.needs_disk_reserve || !pending_call_refused_for_disk(requests, call)) {
             call_batch_charge(&rate_count);
@@ -225,6 +204,7 @@ static bool handle_commands(void *context, struct rpc_call *call, struct bytes m
     }
     claims_release(&authorization.scope.claims);
     buffer_free(&admitted.encoded);
+    buffer_free(&admitted.descriptions);
     return is_decided;
 }
 

@@ -59,6 +59,7 @@ static void on_failed(struct proposal *proposal, enum proposal_failure failure)
 {
     struct raise_call *raise = (struct raise_call *)proposal;
     switch (failure) {
+    case PROPOSAL_VERSION_RAISED: /* a raise has no last_version */
     case PROPOSAL_NOT_EXECUTED:
         peers_refuse_call(raise->requests->peers, raise->call, "");
         break;

@@ -14,6 +14,7 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "log_writer.h"
 #include "port_probes.h"
+#include "requests/upcoming_rules.h"
 #include "scrub/scrubber.h"
 #include "services/backup_service.h"
 #include "services/handlers.h"
@@ -388,9 +389,12 @@ static void write_stock_and_orders(const struct metrics *metrics, struct metrics
         "Order commands accepted with a purchase limit that covered a line but had ended.");
     metric_number(text, tally->ended_limits);
     metric_begin(text, METRIC_COUNTER, "holdfast_ambiguous_commands_total",
-                 "Commands that this node accepted, and that ledger version 7 refuses for lack of "
-                 "lines.");
-    metric_number(text, admission_ambiguous_total(metrics->ledger->admission));
+                 "Commands that this node accepted as leader at ledger version 7, and that version "
+                 "8 refuses or treats differently, by rule.");
+    for (enum upcoming_rule rule = UPCOMING_CANCEL; rule < UPCOMING_RULES; rule++) {
+        metric_label(text, "rule", upcoming_rule_name(rule));
+        metric_number(text, metrics->ledger->requests->upcoming_totals[rule]);
+    }
     metric_begin(text, METRIC_COUNTER, "holdfast_commands_total",
                  "Commands applied by this node, excluding duplicates.");
     for (int verdict = LEDGER_OK; verdict < LEDGER_VERDICTS; verdict++) {

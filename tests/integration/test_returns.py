@@ -90,34 +90,25 @@ class Version7(Case):
         rows = [row for row in history_of(self.node.stubs, "A", 2) if row.HasField("from_outside")]
         self.assertEqual([(row.order_id, row.from_outside) for row in rows], [("d", True), ("t", False)])
 
-    def test_a_retired_sku_stays_off_sale_until_it_is_set(self):
+    def test_a_retired_sku_stays_off_sale_until_it_is_reactivated(self):
         commands = [{"retire_sku": {"sku": "A"}}, {"return_order": {"order_id": "o", "all": True, "destination": 2}}]
         reply = self.call("Execute", commands=commands, atomic=True, request_id="r")
         self.assertEqual([result.verdict for result in reply.results], [pb.OK, pb.OK])
         self.assertEqual((self.stock(2).on_hand, self.stock(2).available, self.stock(2).retired), (5, 0, True))
-        results = [self.client.call("SetStock", set_stock("A", 5, warehouse=2)) for _ in range(2)]
+        results = [self.client.call("SetStock", set_stock("A", 5, warehouse=2, reactivate=True)) for _ in range(2)]
         self.assertEqual([(each.revived, each.stock.available) for each in results], [(True, 5), (False, 5)])
 
 
 class Version6(Case):
-    def count_ambiguous(self):
-        metrics = ask_http(self.node.client_address, "/metrics", None)[2]
-        (found,) = (each for each in metrics.splitlines() if each.startswith("holdfast_ambiguous_commands_total"))
-        return int(found.split()[-1])
-
-    def test_ambiguous_commands_work_and_are_counted_until_the_raise(self):
+    def test_ambiguous_commands_work_until_the_raise(self):
         self.connect(self.open_cluster(1, ledger_version=6))
         for order in ("p", "q"):
             self.run_cli(f"order reserve {order} A=1")
         self.run_cli("order deduct p")
         self.run_cli("order return p --all")
         self.run_cli("order return o A=1")
-        self.assertEqual(self.count_ambiguous(), 0)
         self.run_cli("order deduct q --final")
         self.assertEqual(self.call("ReturnOrder", order_id="o", request_id="r", actor="webhook").verdict, pb.OK)
-        self.assertEqual(self.count_ambiguous(), 2)
-        last = self.node.log_events("ambiguous command")[-1]
-        self.assertEqual((last["order"], last["actor"]), ("o", "webhook"))
 
         self.run_cli("cluster upgrade")
         self.assert_invalid("set `all`", "ReturnOrder", order_id="q", request_id="s")

@@ -112,6 +112,7 @@ void core_fill_raise_version(struct proposal *proposal, unsigned version)
                                            .version = (uint16_t)version};
     proposal->command_count = 1;
     proposal->line_count = 1;
+    proposal->raises_to = command.version;
     ledger_command_encode(&proposal->data, &command);
 }
 

@@ -470,6 +470,35 @@ static void a_queue_of_few_lines_is_skipped_if_its_bytes_exceed_an_entry(void **
     proposer_free(proposer);
 }
 
+/* The applied state is at LEDGER_VERSION_FIRST throughout. */
+static void a_command_does_not_follow_a_raise_that_outdates_it(void **)
+{
+    struct proposer *proposer = setup();
+    struct call calls[5];
+    enum { BEFORE, RAISE, SAME_ENTRY, UNAFFECTED, NEXT_ENTRY };
+    for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
+        commands_with(proposer, &calls[i]);
+        calls[i].proposal.raises_to = i == RAISE ? LEDGER_VERSION_FIRST + 1 : 0;
+        calls[i].proposal.last_version = i == RAISE || i == UNAFFECTED ? 0 : LEDGER_VERSION_FIRST;
+        if (i >= UNAFFECTED) {
+            flush(proposer);
+        }
+    }
+    assert_ended(&calls[SAME_ENTRY], PROPOSAL_VERSION_RAISED);
+    assert_ended(&calls[NEXT_ENTRY], PROPOSAL_VERSION_RAISED);
+    applied_with(proposer, 1, 3);
+    assert_ended(&calls[BEFORE], ANSWERED);
+    assert_ended(&calls[UNAFFECTED], ANSWERED);
+
+    /* The raise had no effect, so it holds nothing back. */
+    commands_with(proposer, &calls[NEXT_ENTRY]);
+    calls[NEXT_ENTRY].proposal.last_version = LEDGER_VERSION_FIRST;
+    flush(proposer);
+    applied_with(proposer, 2, 1);
+    assert_ended(&calls[NEXT_ENTRY], ANSWERED);
+    proposer_free(proposer);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -485,6 +514,7 @@ int main(void)
         cmocka_unit_test(what_was_begun_has_an_unknown_outcome),
         cmocka_unit_test(lost_leadership_answers_everything),
         cmocka_unit_test(a_followed_one_tells_its_way),
+        cmocka_unit_test(a_command_does_not_follow_a_raise_that_outdates_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
