@@ -98,7 +98,7 @@ const struct subcommand cluster_upgrade_subcommand = {
         "The ledger version determines how commands are applied. If any member does not "
         "support the new version or has not reported its version, the upgrade is refused and "
         "those members are listed. A new cluster starts at the newest version automatically.",
-    .examples = "holdfast cluster upgrade --to 7\n",
+    .examples = "holdfast cluster upgrade --to 8\n",
     .options =
         OPTIONS(NUMBER_OPTION("to", &target_version, "N", 1, UINT16_MAX,
                               "Upgrade to this version instead of the newest supported one")),
