@@ -65,7 +65,7 @@ def random_command(rng: random.Random, number: int) -> tuple[str, Any]:
     policy = {"safety_stock": rng.randint(0, 2), "backorder_limit": 4, "low_stock_threshold": rng.randint(0, 2)}
     method, fields = rng.choice(
         [
-            *[("SetStock", {**level, "on_hand": rng.randint(0, 12), "force": True})] * 3,
+            *[("SetStock", {**level, "on_hand": rng.randint(0, 12), "force": True, "reactivate": number % 4 != 0})] * 3,
             ("AdjustStock", {**level, "change": rng.choice([-2, 3]), "reason": "TEST"}),
             ("SetPolicy", {**level, **policy}),
             ("RetireSku", level),

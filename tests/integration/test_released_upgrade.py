@@ -211,7 +211,7 @@ class AtVersion3(Upgrade, harness.TestCase):
             ("CancelTransfer", pb.CancelTransferRequest(transfer_id="truck", lost=True)),
             ("SetPolicy", pb.SetPolicyRequest(sku="vase", safety_stock=1)),
             ("RetireSku", pb.RetireSkuRequest(sku="vase", warehouse=2)),
-            ("SetStock", pb.SetStockRequest(sku="vase", warehouse=2, on_hand=1)),
+            ("SetStock", pb.SetStockRequest(sku="vase", warehouse=2, on_hand=1, reactivate=True)),
             ("PutWarehouse", pb.PutWarehouseRequest(warehouse=2, enabled=False)),
             ("PutWarehouse", pb.PutWarehouseRequest(warehouse=2, enabled=True)),
         ]

@@ -369,7 +369,7 @@ static void draw_command(struct request *request, size_t place, enum request_kin
             origin->total % 17 == 0;
     }
     /* Below ledger version 8, these two make the command malformed. */
-    command->reactivate = command->kind == LEDGER_SET_STOCK && origin->total % 3 != 0;
+    command->reactivate = command->kind == LEDGER_SET_STOCK && origin->total % 3 == 0;
     command->reuse_id = command->from_outside && origin->total % 3 == 0;
     if (plan->has_flash_sale) {
         flash_sale_add_options(request, place, random, origin);
