@@ -47,6 +47,11 @@ static struct bytes corrections_since(struct model *model, const struct stock *s
     if (!observations_first_after(model, stock, time_ms - 1, observations_here(model), &first)) {
         return NO_LOTS;
     }
+    for (uint32_t i = first; i < stock->changes.count; i++) {
+        /* A correction without a time hides the earlier ones. */
+        const struct history_record *row = &stock->changes.items[i].row;
+        first = observations_corrects(row) && row->occurred_ms == 0 ? i + 1 : first;
+    }
     int64_t previous_ms = 0;
     for (uint32_t i = first; i < stock->changes.count; i++) {
         const struct history_record *row = &stock->changes.items[i].row;
