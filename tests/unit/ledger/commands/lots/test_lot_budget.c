@@ -155,7 +155,7 @@ static void an_order_ships_although_its_record_is_full(void **state)
     text_add(&named_return, "return o S0039=1 lot=%061d000 => OK ...", 1);
     fixture_open(&fixture);
     for_each_sku(&fixture, LINES, "set", stock.data);
-    for_each_sku(&fixture, LINES, "reserve o add confirm", "=128");
+    for_each_sku(&fixture, LINES, "reserve o add", "=128");
     for_each_sku(&fixture, LINES, "deduct o", "=128");
     fixture_run(&fixture, "lot-history S0039 => SET{128 lots} DEDUCT{128 lots}\n"
                           "return o S0000=1 => OK ...\n"
