@@ -1,8 +1,10 @@
 /* movement_report.c - builds one page of the stock movement report, or its totals. */
 #include "ledger/movement_report.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
+#include "commands/lines.h"
 #include "reports/movement_summary.h"
 #include "reports/period.h"
 #include "reports/scan.h"
@@ -19,6 +21,7 @@ struct page_builder {
     struct signed_history history;
     uint32_t capacity; /* of report->rows */
     size_t reason_bytes;
+    bool has_provisional_level;
 };
 
 /* Moves the summary into a new row. */
@@ -34,6 +37,7 @@ static void add_row(struct page_builder *builder, const struct scanned *level,
     row->key.id_len = (uint8_t)level->id.len;
     memcpy(row->key.id, level->id.data, level->id.len);
     row->summary = *summary;
+    builder->has_provisional_level |= summary->provisional_levels != 0;
     for (uint32_t i = 0; i < summary->reason_count; i++) {
         builder->reason_bytes += sizeof *summary->reasons + summary->reasons[i].reason.len;
     }
@@ -67,12 +71,14 @@ bool ledger_report_movements(struct ledger *ledger, const struct report_request 
 {
     struct page_builder builder = {.request = request, .report = report};
     const struct report_cursor *cursor = &builder.cursor;
+    assert(request->by_occurred || request->cut_off_ms == 0);
     *report = (struct movement_report){0};
     if (!report_resolve_period(request, &builder.cursor, error)) {
         return false;
     }
     report->since_ms = cursor->since_ms;
     report->until_ms = cursor->until_ms;
+    report->log_index = cursor->log_index != UINT64_MAX ? cursor->log_index : request->log_index;
     report->purged_until_ms = ledger_incomplete_until_ms(ledger, true, cursor->since_ms);
     if (report->purged_until_ms != 0) {
         return error_refuse(error, ERROR_ARGUMENT,
@@ -82,6 +88,8 @@ bool ledger_report_movements(struct ledger *ledger, const struct report_request 
         (struct signed_history){.since_ms = cursor->since_ms,
                                 .until_ms = cursor->until_ms,
                                 .by_occurred = request->by_occurred,
+                                .cut_off_ms = request->cut_off_ms,
+                                .log_index = cursor->log_index,
                                 .booked_until_ms = cursor->booked_until_ms,
                                 .purged_ms = ledger_incomplete_until_ms(ledger, true, 0)};
     const struct report_key after = cursor->after;
@@ -98,7 +106,20 @@ bool ledger_report_movements(struct ledger *ledger, const struct report_request 
                                         .error = error};
     bool ok = report_scan_levels(&builder.scan);
     signed_history_free(&builder.history);
+    if (request->cut_off_ms != 0) {
+        report->final_ms = cursor->has_cut_off_passed ? 0 : report_final_ms(request, cursor);
+        report->is_final = cursor->has_cut_off_passed && !builder.has_provisional_level &&
+                           report->totals.provisional_levels == 0;
+    }
     return ok;
+}
+
+uint64_t movement_report_min_index(const struct report_request *request)
+{
+    struct report_cursor cursor;
+    bool has_index = request->cursor.len > 0 && report_cursor_read(request, &cursor) &&
+                     cursor.log_index != UINT64_MAX;
+    return has_index ? cursor.log_index : 0;
 }
 
 void movement_report_free(struct movement_report *report)

@@ -44,7 +44,11 @@ void movement_summary_add(struct movement_summary *sum, const struct movement_su
         report_add(&sum->changes[i], part->changes[i]);
     }
     report_add(&sum->closing, part->closing);
+    report_add(&sum->lost_in_transit, part->lost_in_transit);
+    report_add(&sum->late_added, part->late_added);
+    report_add(&sum->late_removed, part->late_removed);
     sum->estimated_levels += part->estimated_levels;
+    sum->provisional_levels += part->provisional_levels;
     for (uint32_t i = 0; i < part->reason_count; i++) {
         const struct reason_units *units = &part->reasons[i];
         movement_summary_add_reason(sum, buffer_bytes(&units->reason), units->added);
@@ -54,11 +58,13 @@ void movement_summary_add(struct movement_summary *sum, const struct movement_su
 
 bool movement_summary_is_empty(const struct movement_summary *summary)
 {
-    int64_t any = summary->opening;
+    int64_t any =
+        summary->opening | summary->lost_in_transit | summary->late_added | summary->late_removed;
     for (int i = 0; i < CAUSE_COUNT; i++) {
         any |= summary->changes[i];
     }
-    return any == 0 && summary->reason_count == 0 && summary->estimated_levels == 0;
+    return any == 0 && summary->reason_count == 0 && summary->estimated_levels == 0 &&
+           summary->provisional_levels == 0;
 }
 
 void movement_summary_clear(struct movement_summary *summary)

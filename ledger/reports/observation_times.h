@@ -1,41 +1,54 @@
-/* observation_times.h - the times of the counts and SetStocks in one stock level's history. */
+/* observation_times.h - the counts and SetStocks in one stock level's history, by their times. */
 #ifndef LEDGER_REPORTS_OBSERVATION_TIMES_H
 #define LEDGER_REPORTS_OBSERVATION_TIMES_H
 
-#include "commands/lines.h"
+#include "ledger/movement_report.h"
+#include "ledger/record.h"
+
+struct past_observation {
+    int64_t time_ms;
+    int64_t units;             /* its correction, and the offsets that take effect with it */
+    enum movement_cause cause; /* counts or sets; offsets if the history does not show which */
+};
 
 /* Initialize it to zero, and free `items`. */
 struct observation_times {
-    int64_t *items; /* ascending */
+    struct past_observation *items; /* ascending */
     uint32_t count;
     uint32_t capacity;
+    bool has_opening; /* the first one created the stock level */
 };
 
-/* Ignores a time that is not later than the last one. */
-static inline void observation_times_add(struct observation_times *times, int64_t time_ms)
+static inline void observation_times_clear(struct observation_times *times)
 {
-    if (times->count == 0 || time_ms > times->items[times->count - 1]) {
-        times->items =
-            array_grow(times->items, &times->capacity, times->count + 1, sizeof *times->items);
-        times->items[times->count++] = time_ms;
-    }
+    times->count = 0;
+    times->has_opening = false;
 }
 
 /* Returns the position of the first time at or after time_ms, or times->count if there is none. */
-static inline uint32_t observation_times_find(const struct observation_times *times,
-                                              int64_t time_ms)
-{
-    uint32_t low = 0;
-    uint32_t high = times->count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (times->items[middle] < time_ms) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
-}
+uint32_t observation_times_find(const struct observation_times *times, int64_t time_ms);
+/* Ignores a time that is not later than the last one. */
+void observation_times_add(struct observation_times *times, int64_t time_ms,
+                           enum movement_cause cause);
+/* Adds an observation at any position after the opening. Returns false if its time is known. */
+bool observation_times_insert(struct observation_times *times, int64_t time_ms,
+                              enum movement_cause cause);
+/* Inserts the observations up to until_ms that a row of ledger version 8 names. Those that are new
+ * have no row, and are inserted into `rowless` too, unless that is NULL. */
+void observation_times_insert_named(struct observation_times *times,
+                                    struct observation_times *rowless,
+                                    const struct signed_details *details, int64_t until_ms);
+/* Adds units to the observation at exactly time_ms, if there is one. */
+void observation_times_add_units(struct observation_times *times, int64_t time_ms, int64_t units);
+
+/* An undo can withdraw several observations, and its row has only their sum. To date each part,
+ * pop those after the row's report_ms, and give the remainder to observation_times_withdraw. */
+
+/* Removes the last observation if it is after after_ms, and is not the opening. */
+bool observation_times_pop(struct observation_times *times, int64_t after_ms,
+                           struct past_observation *popped);
+/* Removes the observations that the undo withdrew. Returns true if the opening was among them. */
+bool observation_times_withdraw(struct observation_times *times, const struct history_record *undo,
+                                int64_t units);
 
 #endif

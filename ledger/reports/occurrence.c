@@ -27,9 +27,8 @@ static void begin_pass(struct occurrence *occurrence, int64_t since_ms)
     occurrence->earlier = (struct level_change){0};
     occurrence->sum = (struct level_change){0};
     occurrence->count = 0;
-    occurrence->observations.count = 0;
+    observation_times_clear(&occurrence->observations);
     occurrence->has_rows = false;
-    occurrence->has_opening = false;
 }
 
 void occurrence_begin(struct occurrence *occurrence, const struct stock_record *stock)
@@ -122,43 +121,76 @@ static void keep_change(struct occurrence *occurrence, const struct level_change
     }
 }
 
+static void take_change(struct occurrence *occurrence, const struct level_change *change)
+{
+    if ((change->on_hand | change->unsellable | change->withheld | change->retired) != 0) {
+        add_change(&occurrence->sum, change);
+        keep_change(occurrence, change);
+    }
+}
+
 /* ---- when a row takes effect ---- */
 
 /* Records the time of an observation. Returns the time at which the replay applies the
  * observation's change of on_hand. */
 static int64_t add_observation(struct occurrence *occurrence, const struct history_record *row)
 {
+    struct observation_times *observations = &occurrence->observations;
     int64_t time_ms = history_occurred_ms(row);
-    observation_times_add(&occurrence->observations, time_ms);
+    observation_times_insert_named(observations, nullptr, &row->details, time_ms);
+    observation_times_add(observations, time_ms, CAUSE_offsets);
+    observation_times_add_units(observations, time_ms, history_change(row).on_hand);
     /* The observation that created the stock level gives its opening balance. */
     if (!occurrence->has_rows && row->time_ms == occurrence->stock->created_ms) {
-        occurrence->has_opening = true;
+        observations->has_opening = true;
         return BEFORE_ALL_MS;
     }
     return time_ms;
 }
 
-/* Returns the time at which a CORRECTION row takes effect.
+/* Reverses each observation that the undo withdraws at its own time. What remains of `change`
+ * belongs to the oldest one, and gets its time. */
+static void withdraw_observations(struct occurrence *occurrence, const struct history_record *undo,
+                                  struct level_change *change)
+{
+    struct observation_times *observations = &occurrence->observations;
+    int64_t after_ms = larger(undo->report_ms, undo->details.previous_basis_ms);
+    struct past_observation later;
+    while (observation_times_pop(observations, after_ms, &later)) {
+        take_change(occurrence,
+                    &(struct level_change){.time_ms = later.time_ms, .on_hand = -later.units});
+        report_add(&change->on_hand, later.units);
+    }
+    bool withdraws_opening = observation_times_withdraw(observations, undo, change->on_hand);
+    change->time_ms = withdraws_opening ? BEFORE_ALL_MS : undo->report_ms;
+}
+
+/* Returns the time at which any other CORRECTION row takes effect.
  *
  * If a movement is reported after an observation that already includes it, the ledger cancels the
  * movement out with a CORRECTION row. That row is backdated to the time of the movement. The row
  * takes effect at the first observation at or after that time.
  *
  * A CORRECTION row that is not backdated takes effect when it was booked. */
-static int64_t correction_ms(const struct occurrence *occurrence, const struct history_record *row)
+static int64_t add_correction(struct occurrence *occurrence, const struct history_record *row)
 {
     int64_t movement_ms = history_occurred_ms(row);
-    const struct observation_times *observations = &occurrence->observations;
+    struct observation_times *observations = &occurrence->observations;
     if (movement_ms >= row->time_ms) {
         return row->time_ms;
     }
+    if (row->report_ms != 0) {
+        observation_times_insert(observations, row->report_ms, CAUSE_offsets);
+    }
     uint32_t at = observation_times_find(observations, movement_ms);
     if (at < observations->count) {
-        return at == 0 && occurrence->has_opening ? BEFORE_ALL_MS : observations->items[at];
+        report_add(&observations->items[at].units, history_change(row).on_hand);
+        return at == 0 && observations->has_opening ? BEFORE_ALL_MS
+                                                    : observations->items[at].time_ms;
     }
-    /* The history has no observation after the movement. There may still have been one, because
-     * an observation that corrects nothing writes no row. The stock record has the time of the
-     * newest observation, so use that time unless it is before the movement. */
+    /* Before ledger version 8, the row does not name the observation, which has no row if it
+     * corrected nothing. The stock record has the time of the newest observation, so use that time
+     * unless it is before the movement. */
     int64_t basis_ms = stock_basis_ms(occurrence->stock);
     return movement_ms <= basis_ms ? smaller(basis_ms, row->time_ms) : row->time_ms;
 }
@@ -172,20 +204,19 @@ void occurrence_skip(struct occurrence *occurrence, const struct history_record 
 void occurrence_add(struct occurrence *occurrence, const struct history_record *row)
 {
     struct level_change change = change_of(row);
-    if (row->op == HISTORY_CORRECTION) {
-        change.time_ms = correction_ms(occurrence, row);
+    if (history_is_dated_undo(row)) {
+        withdraw_observations(occurrence, row, &change);
+    } else if (row->op == HISTORY_CORRECTION) {
+        change.time_ms = add_correction(occurrence, row);
     } else if (history_op_is_correction(row->op)) {
         /* The other rows that correct on_hand are observations. */
         change.time_ms = add_observation(occurrence, row);
     } else {
-        change.time_ms = history_occurred_ms(row);
+        change.time_ms = history_movement_ms(row);
     }
     occurrence->has_rows = true;
     occurrence->first_ms = smaller(occurrence->first_ms, history_occurred_ms(row));
-    if ((change.on_hand | change.unsellable | change.withheld | change.retired) != 0) {
-        add_change(&occurrence->sum, &change);
-        keep_change(occurrence, &change);
-    }
+    take_change(occurrence, &change);
 }
 
 /* ---- the replay ---- */

@@ -9,6 +9,8 @@
  * 10:00. The row thus reduces the difference that the observation found. Other CORRECTION rows take
  * effect when they were booked.
  *
+ * From ledger version 8 on, an undo takes effect at the observations that it withdraws.
+ *
  * Movements may be dated before the SetStock that created the stock level. The opening quantity is
  * then chosen so that those movements lead to the quantity that was set.
  *
@@ -60,13 +62,26 @@ struct occurrence {
     uint32_t capacity;
     struct observation_times observations;
     bool has_rows;
-    bool has_opening; /* the first observation created the stock level */
 };
 
 /* Returns the time at which the row's change occurred, which defaults to the time of booking. */
 static inline int64_t history_occurred_ms(const struct history_record *row)
 {
     return row->occurred_ms != 0 && !PLANTED(REPORT_BY_BOOKING) ? row->occurred_ms : row->time_ms;
+}
+
+/* Like history_occurred_ms, but also dates the units that were discarded on arrival or lost. */
+static inline int64_t history_movement_ms(const struct history_record *row)
+{
+    int64_t stated_ms = history_stated_ms(row);
+    return stated_ms != row->occurred_ms ? stated_ms : history_occurred_ms(row);
+}
+
+/* Returns whether the row is an undo that stores the time of what it withdraws. Of all CORRECTION
+ * rows, only undos have details. */
+static inline bool history_is_dated_undo(const struct history_record *row)
+{
+    return row->op == HISTORY_CORRECTION && row->details.is_stored && row->report_ms != 0;
 }
 
 /* `stock` must stay valid until the replay. */

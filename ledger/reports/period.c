@@ -24,6 +24,10 @@ void report_cursor_write(struct buffer *out, const struct report_request *reques
     if (report_is_by_occurred(request)) {
         write_i64(out, cursor->booked_until_ms);
     }
+    if (request->cut_off_ms != 0) {
+        write_i64(out, request->cut_off_ms);
+        write_u8(out, cursor->has_cut_off_passed);
+    }
     if (cursor->log_index != UINT64_MAX) {
         write_u64(out, cursor->log_index);
     }
@@ -42,6 +46,10 @@ bool report_cursor_read(const struct report_request *request, struct report_curs
     after->warehouse = read_u32(&in);
     struct bytes id = read_bytes16(&in);
     cursor->booked_until_ms = report_is_by_occurred(request) ? read_i64(&in) : 0;
+    if (request->cut_off_ms != 0) {
+        matches_request = read_i64(&in) == request->cut_off_ms && matches_request;
+        cursor->has_cut_off_passed = read_u8(&in) != 0;
+    }
     cursor->log_index = reader_left(&in) > 0 ? read_u64(&in) : UINT64_MAX;
     if (!matches_request || !reader_finished(&in) || id.len == 0 || id.len > LIMIT_ID_BYTES ||
         !isfinite(after->rank) || cursor->since_ms < 0 || cursor->until_ms > LIMIT_DUE_MS) {
@@ -59,7 +67,7 @@ static struct report_cursor first_cursor(const struct report_request *request)
                                     : DEFAULT_DAYS * SETTING_DAY_MS;
     bool ends_now = request->until_ms == 0 || request->until_ms > request->now_ms;
     struct report_cursor cursor = {
-        .log_index = UINT64_MAX,
+        .log_index = request->log_index != 0 ? request->log_index : UINT64_MAX,
         .since_ms = request->since_ms,
         /* until_ms is exclusive, so a period that includes now_ms ends at now_ms + 1. */
         .until_ms = ends_now ? request->now_ms + 1 : request->until_ms,
@@ -68,6 +76,7 @@ static struct report_cursor first_cursor(const struct report_request *request)
     if (cursor.since_ms == 0 && cursor.until_ms > default_period_ms) {
         cursor.since_ms = cursor.until_ms - default_period_ms;
     }
+    cursor.has_cut_off_passed = request->state_ms >= report_final_ms(request, &cursor);
     return cursor;
 }
 

@@ -3,10 +3,12 @@
 #define LEDGER_REPORTS_PERIOD_H
 
 #include "ledger/report.h"
+#include "numbers.h"
 
 /* A cursor has enough information for any node to continue the report with a new scan. */
 struct report_cursor {
-    /* The log index of the result that the cursor came from, or UINT64_MAX if unknown. */
+    /* The log index of the result that the cursor came from, or UINT64_MAX if unknown. For the
+     * movement report, it is that of the first page. */
     uint64_t log_index;
     int64_t since_ms;
     int64_t until_ms;
@@ -15,6 +17,7 @@ struct report_cursor {
      * period between two pages, and change the ranking. Movements booked after this time are
      * therefore left out. */
     int64_t booked_until_ms;
+    bool has_cut_off_passed; /* in the state of the first page */
     struct report_key after; /* the last row of the previous page */
 };
 
@@ -43,10 +46,18 @@ static inline uint8_t report_sort_code(const struct report_request *request)
                      request->ascending);
 }
 
+/* Returns when the request's cut-off passes. The cursor's period ends now at the latest, but one
+ * that was requested to end later goes on growing. */
+static inline int64_t report_final_ms(const struct report_request *request,
+                                      const struct report_cursor *cursor)
+{
+    return larger(request->until_ms, cursor->until_ms) + request->cut_off_ms;
+}
+
 void report_cursor_write(struct buffer *out, const struct report_request *request,
                          const struct report_cursor *cursor);
 /* Parses the request's cursor. Returns false if it is malformed, or comes from a report of another
- * kind or sort order. */
+ * kind, sort order or cut-off. */
 bool report_cursor_read(const struct report_request *request, struct report_cursor *cursor);
 /* Reads the request's cursor, or makes one for the first page. Refuses an invalid cursor or period.
  */

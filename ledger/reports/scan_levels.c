@@ -293,7 +293,7 @@ static void add_by_booking(struct level_scan *walk, const struct history_record 
 static void add_by_occurrence(struct level_scan *walk, const struct history_record *row)
 {
     struct report_scan *scan = walk->scan;
-    int64_t time_ms = history_occurred_ms(row);
+    int64_t time_ms = history_movement_ms(row);
     if (row->time_ms >= scan->booked_until_ms) {
         occurrence_skip(&walk->occurrence, row);
         return;

@@ -4,43 +4,10 @@
 #include <stdlib.h>
 
 #include "numbers.h"
+#include "reports/change_dates.h"
 #include "reports/movement_summary.h"
 #include "reports/occurrence.h"
 #include "reports/scan.h"
-
-/* ---- dates ---- */
-
-static int64_t date_of(const struct signed_history *history, struct change_time time)
-{
-    if (!history->by_occurred) {
-        return time.booked_ms;
-    }
-    return time.booked_ms < history->booked_until_ms ? time.occurred_ms : INT64_MAX;
-}
-
-/* Adds a change of the signed quantity. Returns true if it is within the period. */
-static bool post(struct signed_history *history, enum movement_cause cause, int64_t units,
-                 struct change_time time)
-{
-    int64_t date_ms = date_of(history, time);
-    if (date_ms >= history->until_ms) {
-        report_add(&history->pass.after_period, units);
-        return false;
-    }
-    if (date_ms >= history->since_ms) {
-        report_add(&history->summary.changes[cause], units);
-    }
-    return date_ms >= history->since_ms;
-}
-
-/* Notes that a change may belong anywhere from first_ms to last_ms. */
-static void doubt(struct signed_history *history, int64_t first_ms, int64_t last_ms)
-{
-    if ((first_ms < history->since_ms && history->since_ms <= last_ms) ||
-        (first_ms < history->until_ms && history->until_ms <= last_ms)) {
-        history->summary.estimated_levels = 1;
-    }
-}
 
 /* Returns a time after which the stock level has had no observation. */
 static int64_t last_observation_ms(const struct stock_record *stock)
@@ -55,19 +22,20 @@ static int64_t last_observation_ms(const struct stock_record *stock)
 static void doubt_shortfall(struct signed_history *history, int64_t last_ms, int64_t observed_ms)
 {
     doubt(history, history->pass.short_since_ms, last_ms);
-    observation_times_add(&history->rowless, observed_ms);
+    observation_times_add(&history->rowless, observed_ms, CAUSE_offsets);
 }
 
 /* Returns whether the newest observation in the stock record has no row, and was booked while
  * on_hand was 0 and by now_ms. Only a count stores when it was booked. */
-static bool find_rowless_observation(const struct signed_pass *pass, int64_t now_ms,
+static bool find_rowless_observation(const struct signed_history *history, int64_t now_ms,
                                      enum movement_cause *cause, struct change_time *time)
 {
+    const struct signed_pass *pass = &history->pass;
     int64_t observed_ms = stock_observed_ms(pass->stock);
     int64_t counted_ms = pass->stock->counted_ms;
     bool is_count = counted_ms >= observed_ms && counted_ms > pass->observed.booked_ms;
     *cause = is_count ? CAUSE_counts : CAUSE_sets;
-    *time = (struct change_time){larger(counted_ms, observed_ms), observed_ms};
+    *time = change_time_of(history, 0, larger(counted_ms, observed_ms), observed_ms);
     return observed_ms > pass->observed.occurred_ms && time->booked_ms <= now_ms &&
            time->booked_ms >= pass->zero_since.booked_ms;
 }
@@ -89,7 +57,7 @@ static void settle_shortfall(struct signed_history *history, int64_t actual, int
     if (units < 0) {
         pass->short_since_ms = smaller(pass->short_since_ms, date_of(history, pass->zero_since));
     }
-    bool is_found = find_rowless_observation(pass, now_ms, &cause, &time);
+    bool is_found = find_rowless_observation(history, now_ms, &cause, &time);
     if (is_found) {
         post(history, cause, units, time);
     } else if (units < 0 && pass->is_zero_since_observed) {
@@ -99,8 +67,8 @@ static void settle_shortfall(struct signed_history *history, int64_t actual, int
         post(history, CAUSE_offsets, units, units > 0 ? pass->last_rise : pass->zero_since);
     }
     /* Several observations may share the correction, and a set may have been booked late. */
-    bool may_be_late =
-        !history->by_occurred && !pass->is_shortfall_purged && !(is_found && cause == CAUSE_counts);
+    bool may_be_late = (!history->by_occurred || history->cut_off_ms != 0) &&
+                       !pass->is_shortfall_purged && !(is_found && cause == CAUSE_counts);
     int64_t booked_ms = larger(observed_ms, smaller(now_ms, pass->stock->updated_ms));
     doubt_shortfall(history, may_be_late ? booked_ms : observed_ms, observed_ms);
 }
@@ -167,33 +135,62 @@ static bool is_offset(struct signed_history *history)
            is_included_in_basis(pass) || group->moved > pass->shortfall;
 }
 
-/* By occurrence, an offset takes effect at the first observation that included the movement. */
+/* Dates an offset from before ledger version 8 whose observation has no row. */
+static void post_unnamed_offset(struct signed_history *history, int64_t units)
+{
+    const struct change_time movement = history->pass.group.time;
+    int64_t basis_ms = stock_basis_ms(history->pass.stock);
+    const struct change_time time = occurring_at(
+        movement, movement.occurred_ms <= basis_ms ? smaller(basis_ms, movement.booked_ms)
+                                                   : movement.booked_ms);
+    doubt(history, date_of(history, movement), date_of(history, time));
+    post(history, CAUSE_offsets, units, time);
+}
+
+static void post_at_observation(struct signed_history *history, int64_t units,
+                                struct past_observation *observation)
+{
+    const struct observation_times *rowless = &history->rowless;
+    const struct change_time movement = history->pass.group.time;
+    const struct change_time time = occurring_at(movement, observation->time_ms);
+    uint32_t gap = observation_times_find(rowless, movement.occurred_ms);
+    if (movement.occurred_ms <= history->purged_ms) {
+        doubt(history, date_of(history, movement), date_of(history, time));
+    } else if (gap < rowless->count && rowless->items[gap].time_ms <= observation->time_ms) {
+        mark_estimated(history, date_of(history, movement), date_of(history, time));
+    }
+    report_add(&observation->units, units);
+    post(history, observation->cause, units, time);
+}
+
+/* By occurrence, an offset is a part of the first observation that included the movement. */
 static void post_offset(struct signed_history *history, int64_t units)
 {
     struct signed_pass *pass = &history->pass;
-    const struct observation_times *rowless = &history->rowless;
-    const struct observation_times *observations = &history->observations;
-    struct change_time time = pass->group.time;
-    int64_t movement_ms = time.occurred_ms;
-    if (history->by_occurred && movement_ms < time.booked_ms &&
-        time.booked_ms >= history->since_ms && time.booked_ms < history->booked_until_ms) {
-        uint32_t at = observation_times_find(observations, movement_ms);
-        int64_t basis_ms = stock_basis_ms(pass->stock);
-        pass->wanted_ms = smaller(pass->wanted_ms, movement_ms);
-        if (at == 0 && pass->has_opening) {
-            report_add(&pass->opening_changes[CAUSE_offsets], units);
-            return;
-        }
-        time.occurred_ms = at < observations->count  ? observations->items[at]
-                           : movement_ms <= basis_ms ? smaller(basis_ms, time.booked_ms)
-                                                     : time.booked_ms;
-        uint32_t gap = observation_times_find(rowless, movement_ms);
-        if (at == observations->count || movement_ms <= history->purged_ms ||
-            (gap < rowless->count && rowless->items[gap] <= time.occurred_ms)) {
-            doubt(history, movement_ms, time.occurred_ms);
-        }
+    struct observation_times *observations = &history->observations;
+    const struct signed_details *details = &pass->group.details;
+    const struct change_time time = pass->group.time;
+    if (!history->by_occurred || time.occurred_ms >= time.booked_ms ||
+        time.booked_ms < history->since_ms || time.is_later) {
+        post(history, CAUSE_offsets, units, time);
+        return;
     }
-    post(history, CAUSE_offsets, units, time);
+    if (details->previous_basis_ms == NEVER_OBSERVED_MS) {
+        post(history, CAUSE_offsets, units, occurring_at(time, time.booked_ms));
+        return;
+    }
+    if (details->previous_basis_ms == 0) { /* it precedes ledger version 8 */
+        mark_provisional(history, date_of(history, time), time.booked_ms);
+    }
+    pass->wanted_ms = smaller(pass->wanted_ms, time.occurred_ms);
+    uint32_t at = observation_times_find(observations, time.occurred_ms);
+    if (at == observations->count) {
+        post_unnamed_offset(history, units);
+    } else if (at == 0 && observations->has_opening) {
+        post_at_opening(history, observations->items[0].cause, units, time);
+    } else {
+        post_at_observation(history, units, &observations->items[at]);
+    }
 }
 
 /* The part of the group's correction that did not go to the shortfall is an offset. */
@@ -206,6 +203,8 @@ static void post_stated_correction(struct signed_history *history)
     int64_t offset = group->corrected;
     accept_shortfall(history, before, group->time.booked_ms, last_observation_ms(pass->stock));
     pass->shortfall = after;
+    observation_times_insert_named(&history->observations, &history->rowless, &group->details,
+                                   group->time.booked_ms);
     report_add(&offset, before - after);
     if (offset != 0) {
         post_offset(history, offset);
@@ -295,28 +294,87 @@ static void add_to_group(struct signed_history *history, const struct history_re
         pass->last_departure_ms = larger(pass->last_departure_ms, time.occurred_ms);
     }
     report_add(&pass->group.moved, units);
-    if (post(history, cause_of(row), units, time) && row->op == HISTORY_ADJUST) {
+    post(history, cause_of(row), units, occurring_at(time, history_movement_ms(row)));
+    if (row->op == HISTORY_ADJUST && is_in_period(history, date_of(history, time))) {
         movement_summary_add_reason(&history->summary, row->reason, units);
+    }
+}
+
+/* A supplier's lost delivery is left out, because it never was in the stock. */
+static void add_loss(struct signed_history *history, const struct history_record *row,
+                     struct change_time time)
+{
+    int64_t date_ms = date_of(history, occurring_at(time, history_movement_ms(row)));
+    if (row->origin != ORIGIN_OUTSIDE && is_in_period(history, date_ms)) {
+        report_add(&history->summary.lost_in_transit, row->requested);
     }
 }
 
 /* ---- observations and undos ---- */
 
-/* Notes the observation before the row's, unless that has a row itself. An undone observation
+/* Notes the observations before the row's, unless they have rows themselves. An undone observation
  * includes no movement that is booked later, so an undo drops it. */
-static void add_previous_observation(struct signed_history *history,
-                                     const struct history_record *row, struct change_time time)
+static void add_previous_observations(struct signed_history *history,
+                                      const struct history_record *row, struct change_time time)
 {
     struct observation_times *observations = &history->observations;
     int64_t previous_ms = smaller(row->details.previous_basis_ms, time.occurred_ms);
     if (row->op == HISTORY_CORRECTION) {
         observations->count = (uint32_t)larger(
-            observation_times_find(observations, previous_ms + 1), history->pass.has_opening);
+            observation_times_find(observations, previous_ms + 1), observations->has_opening);
     }
+    observation_times_insert_named(observations, &history->rowless, &row->details,
+                                   time.occurred_ms);
     if (previous_ms > NEVER_OBSERVED_MS &&
         observation_times_find(observations, previous_ms) == observations->count) {
-        observation_times_add(observations, previous_ms);
-        observation_times_add(&history->rowless, previous_ms);
+        observation_times_add(observations, previous_ms,
+                              previous_ms == time.occurred_ms ? cause_of(row) : CAUSE_offsets);
+        observation_times_add(&history->rowless, previous_ms, CAUSE_offsets);
+    }
+}
+
+/* Reverses each observation that the undo withdraws at its own time. Those before the period need
+ * not be told apart, and the pass may not have their rows. */
+static void post_dated_undo(struct signed_history *history, const struct history_record *row,
+                            int64_t units, struct change_time time)
+{
+    int64_t after_ms =
+        larger(larger(row->report_ms, row->details.previous_basis_ms), history->since_ms - 1);
+    struct past_observation later;
+    while (observation_times_pop(&history->observations, after_ms, &later)) {
+        post(history, CAUSE_offsets, -later.units, occurring_at(time, later.time_ms));
+        report_add(&units, later.units);
+    }
+    if (observation_times_withdraw(&history->observations, row, units)) {
+        post_at_opening(history, CAUSE_offsets, units, time);
+    } else {
+        post(history, CAUSE_offsets, units, occurring_at(time, row->report_ms));
+    }
+}
+
+/* Posts the correction of an observation or undo, and updates the list of observations. */
+static void post_observation(struct signed_history *history, const struct history_record *row,
+                             int64_t units, struct change_time time)
+{
+    struct signed_pass *pass = &history->pass;
+    struct observation_times *observations = &history->observations;
+    bool creates_level = !pass->has_rows && row->time_ms == pass->stock->created_ms;
+    bool is_opening = creates_level && history->by_occurred && row->op != HISTORY_CORRECTION;
+    if (history->by_occurred && history_is_dated_undo(row)) {
+        post_dated_undo(history, row, units, time);
+    } else {
+        (is_opening ? post_at_opening : post)(history, cause_of(row), units, time);
+    }
+    if (row->details.is_stored) {
+        add_previous_observations(history, row, time);
+    }
+    if (row->op != HISTORY_CORRECTION) {
+        observation_times_add(observations, time.occurred_ms, cause_of(row));
+        observation_times_add_units(observations, time.occurred_ms, units);
+    }
+    if (is_opening) {
+        observations->has_opening = true;
+        pass->opening_ms = time.occurred_ms;
     }
 }
 
@@ -328,8 +386,8 @@ static void doubt_observation(struct signed_history *history, const struct histo
     struct signed_pass *pass = &history->pass;
     /* Nothing confirms that the shortfall lasted until now. */
     if (pass->shortfall > 0 || pass->is_shortfall_purged || pass->may_be_short) {
-        doubt_shortfall(history, history->by_occurred ? time.occurred_ms : time.booked_ms,
-                        time.occurred_ms);
+        time.is_later = false; /* the shortfall may have ended within the period all the same */
+        doubt_shortfall(history, date_of(history, time), time.occurred_ms);
     }
     pass->may_be_short = false;
     if (row->on_hand_after == 0) {
@@ -342,27 +400,17 @@ static void add_observation(struct signed_history *history, const struct history
                             struct change_time time)
 {
     struct signed_pass *pass = &history->pass;
-    bool creates_level = !pass->has_rows && row->time_ms == pass->stock->created_ms;
     end_group(history);
     if (row->details.is_stored) {
         accept_shortfall(history, shortfall_at(row->on_hand_before, row->details.shortfall_before),
                          time.booked_ms, row->details.previous_basis_ms);
-        add_previous_observation(history, row, time);
     } else {
         doubt_observation(history, row, time);
     }
     int64_t shortfall = shortfall_at(row->on_hand_after, row->details.shortfall_after);
     int64_t units = row->on_hand_after - row->on_hand_before;
     report_add(&units, pass->shortfall - shortfall);
-    if (row->op != HISTORY_CORRECTION) {
-        observation_times_add(&history->observations, time.occurred_ms);
-    }
-    if (creates_level && history->by_occurred && time.booked_ms < history->booked_until_ms) {
-        pass->has_opening = true;
-        pass->opening_changes[cause_of(row)] = units;
-    } else {
-        post(history, cause_of(row), units, time);
-    }
+    post_observation(history, row, units, time);
     pass->on_hand = row->on_hand_after;
     pass->shortfall = shortfall;
     pass->is_shortfall_purged = false;
@@ -381,8 +429,8 @@ void signed_history_begin(struct signed_history *history, const struct stock_rec
     /* If no rows precede from_ms, the pass is complete. */
     from_ms = stock->created_ms < from_ms ? from_ms : 0;
     movement_summary_clear(&history->summary);
-    history->observations.count = 0;
-    history->rowless.count = 0;
+    observation_times_clear(&history->observations);
+    observation_times_clear(&history->rowless);
     history->pass = (struct signed_pass){
         .stock = stock,
         .from_ms = from_ms,
@@ -406,21 +454,24 @@ static void start_at(struct signed_history *history, int64_t on_hand)
 bool signed_history_add(struct signed_history *history, const struct history_record *row)
 {
     struct signed_pass *pass = &history->pass;
-    const struct change_time time = {row->time_ms, history_occurred_ms(row)};
+    const struct change_time time =
+        change_time_of(history, row->index, row->time_ms, history_occurred_ms(row));
     if (!pass->has_rows) {
         start_at(history, row->on_hand_before);
     }
     if (row->index != pass->group.index) {
         end_group(history);
     }
-    if (!history->by_occurred && row->time_ms >= history->until_ms && pass->group.index == 0 &&
-        pass->on_hand > 0) {
+    if (!history->by_occurred && date_of(history, time) >= history->until_ms &&
+        pass->group.index == 0 && pass->on_hand > 0) {
         pass->has_stopped = true;
         return false;
     }
     bool is_undo = row->op == HISTORY_CORRECTION && row->import_id.len != 0;
     if (row->op == HISTORY_SET || row->op == HISTORY_COUNT || is_undo) {
         add_observation(history, row, time);
+    } else if (row->op == HISTORY_LOST) {
+        add_loss(history, row, time);
     } else if (row->on_hand_after != row->on_hand_before || row->details.is_stored) {
         add_to_group(history, row, time);
     }
@@ -444,10 +495,7 @@ bool signed_history_end(struct signed_history *history, int64_t *wanted_ms)
     }
     end_group(history);
     settle_shortfall(history, shortfall, INT64_MAX);
-    for (int i = 0; i < CAUSE_COUNT && pass->has_opening; i++) {
-        post(history, (enum movement_cause)i, pass->opening_changes[i],
-             (struct change_time){.occurred_ms = pass->first_ms});
-    }
+    post_opening_changes(history);
     summary->closing = pass->on_hand - shortfall;
     report_add(&summary->closing, -pass->after_period);
     summary->opening = summary->closing;

@@ -19,6 +19,11 @@
  * changes nothing has no row at any version, and only the last of a series is known. If one of them
  * may have been the first to include a late movement, the time of the offset is unknown too.
  *
+ * A cut-off is applied last: each change's date is found from the true times, and then raised to
+ * its own row's booking time less the cut-off. From ledger version 8 on, no date depends on the
+ * stock record, or on a later row whose own date is later. Rows that are booked after the cut-off
+ * has passed therefore cannot change a period.
+ *
  * The date of a change never depends on the period, so one period's closing quantity is the next
  * one's opening quantity. That can require rows from before the period; see signed_history_end.
  */
@@ -32,7 +37,11 @@
 struct change_time {
     int64_t booked_ms;
     int64_t occurred_ms;
+    bool is_later; /* it was booked after the report's first page, and so counts after the period */
 };
+
+/* Where the cut-off puts the earliest date of a change: before, within or after the period. */
+enum { PERIOD_PARTS = 3 };
 
 /* Consecutive movements of one log entry that occurred at the same time, with their corrections. */
 struct movement_group {
@@ -65,21 +74,24 @@ struct signed_pass {
     struct change_time observed;
     enum movement_cause observed_cause;
     bool is_zero_since_observed;
-    /* By occurrence, the observation that created the stock level and its offsets take effect at
-     * first_ms, the time of the earliest change, which is known only at the end. */
-    bool has_opening;
+    /* By occurrence, the observation that created the stock level, its offsets and its undo take
+     * effect at first_ms, the date of the earliest change, which is known only at the end. */
+    bool has_opening_changes;
     int64_t first_ms;
-    int64_t opening_changes[CAUSE_COUNT];
+    int64_t opening_ms; /* the observation's own time, which the cut-off has not raised */
+    int64_t opening_changes[PERIOD_PARTS][CAUSE_COUNT];
 };
 
-/* To initialize it, set the first five members and zero the rest. It can be reused for many stock
- * levels. */
+/* To initialize it, set the members before `summary` and zero the rest. It can be reused for many
+ * stock levels. */
 struct signed_history {
     int64_t since_ms;
     int64_t until_ms;
     bool by_occurred;
-    int64_t booked_until_ms; /* by_occurred: changes that were booked later are after the period */
-    int64_t purged_ms;       /* rows up to this time may have been purged */
+    int64_t cut_off_ms;                    /* 0 for none; needs by_occurred */
+    uint64_t log_index;                    /* changes that were booked later are after the period */
+    int64_t booked_until_ms;               /* by_occurred: likewise */
+    int64_t purged_ms;                     /* rows up to this time may have been purged */
     struct movement_summary summary;       /* the output; the caller may take it, and leave zeros */
     struct observation_times observations; /* the caller limits their number */
     struct observation_times rowless; /* likewise; observations without a row may precede these */

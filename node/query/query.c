@@ -12,6 +12,7 @@
 #include <assert.h>
 
 #include "query_parts.h"
+#include "query_report.h"
 #include "requests/message_check.h"
 #include "requests/proto_time.h"
 #include "requests/version_refusal.h"
@@ -112,13 +113,19 @@ bool query_check(const struct query *query, struct arena *arena, struct bytes re
                       error)) {
         return false;
     }
-    /* In a STALE report, max_age limits only the reuse of an earlier result. Released dashboards
-     * rely on getting an answer without a leader. */
-    if (stale && query->request == &holdfast__v1__get_report_request__descriptor) {
-        freshness->max_age_ms = 0;
+    if (!query_check_fields((const void *)decoded, query->fields, error) ||
+        (query->check != NULL && !query->check(decoded, error))) {
+        return false;
     }
-    return query_check_fields((const void *)decoded, query->fields, error) &&
-           (query->check == NULL || query->check(decoded, error));
+    if (query->request == &holdfast__v1__get_report_request__descriptor) {
+        uint64_t page_index = query_report_min_index((const void *)decoded, arena);
+        freshness->min_index =
+            page_index > freshness->min_index ? page_index : freshness->min_index;
+        /* In a STALE report, max_age limits only the reuse of an earlier result. Released
+         * dashboards rely on getting an answer without a leader. */
+        freshness->max_age_ms = stale ? 0 : freshness->max_age_ms;
+    }
+    return true;
 }
 
 const void *query_read_request(const struct query *query, struct arena *arena, struct bytes request,

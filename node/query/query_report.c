@@ -15,19 +15,23 @@
 static_assert((int)REPORT_MOVEMENTS == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_MOVEMENTS,
               "the kinds must match the API's");
 
-static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t *ms,
-                           struct error *error)
+/* An entry gets its time before it is committed. A current read is assumed to see every entry that
+ * is older than this. */
+constexpr int64_t LONGEST_COMMIT_MS = 60000;
+
+/* Checks a duration that is either absent or positive. */
+static bool check_duration(const Google__Protobuf__Duration *duration, const char *name,
+                           int max_days, struct error *error)
 {
-    *ms = 0;
-    if (lead_time == NULL) {
+    int64_t ms;
+    if (duration == nullptr) {
         return true;
     }
-    if (!proto_duration_from(lead_time->seconds, lead_time->nanos, "lead_time", ms, error)) {
+    if (!proto_duration_from(duration->seconds, duration->nanos, name, &ms, error)) {
         return false;
     }
-    return (*ms > 0 && *ms <= LIMIT_LEAD_TIME_DAYS * SETTING_DAY_MS) ||
-           error_set(error, "lead_time must be more than 0 and at most %d days",
-                     LIMIT_LEAD_TIME_DAYS);
+    return (ms > 0 && ms <= max_days * SETTING_DAY_MS) ||
+           error_set(error, "%s must be more than 0 and at most %d days", name, max_days);
 }
 
 bool query_report_is_summary(const Holdfast__V1__GetReportRequest *request)
@@ -39,6 +43,10 @@ bool query_report_is_summary(const Holdfast__V1__GetReportRequest *request)
 static bool check_movement_options(const Holdfast__V1__GetReportRequest *request,
                                    struct error *error)
 {
+    if (request->cut_off != nullptr &&
+        ((int)request->kind != REPORT_MOVEMENTS || !request->by_occurred)) {
+        return error_set(error, "cut_off applies only to the movement report with by_occurred");
+    }
     if ((int)request->kind != REPORT_MOVEMENTS) {
         return !request->totals_only ||
                error_set(error, "totals_only applies only to the movement report");
@@ -71,7 +79,6 @@ bool query_check_get_report(const void *decoded, struct error *error)
     /* This is `service_level != 0`, written without an equality comparison of doubles. NaN counts
      * as set, and is refused below. */
     bool has_service_level = !(request->service_level >= 0 && request->service_level <= 0);
-    int64_t lead_time_ms;
     if (kind < REPORT_BEST_SELLERS || kind > REPORT_MOVEMENTS) {
         return error_set(error, "kind %d is not a report that this node knows", kind);
     }
@@ -97,7 +104,8 @@ bool query_check_get_report(const void *decoded, struct error *error)
         return error_set(error, "since and until must be after 1970; omit them for the defaults");
     }
     return page_token_check(request->page_token, error) &&
-           read_lead_time(request->lead_time, &lead_time_ms, error) &&
+           check_duration(request->lead_time, "lead_time", LIMIT_LEAD_TIME_DAYS, error) &&
+           check_duration(request->cut_off, "cut_off", LIMIT_REPORT_DAYS, error) &&
            check_movement_options(request, error) && check_max_age(request, error);
 }
 
@@ -283,7 +291,11 @@ static Holdfast__V1__ReportRow *reply_movements(struct arena *arena, uint32_t wa
     MOVEMENT_CAUSES(X)
 #undef X
     message->closing = summary->closing;
+    message->lost_in_transit = summary->lost_in_transit;
+    message->late_added = summary->late_added;
+    message->late_removed = summary->late_removed;
     message->estimated_levels = summary->estimated_levels;
+    message->provisional_levels = summary->provisional_levels;
     message->n_reasons = summary->reason_count;
     message->reasons =
         must_alloc(arena, (summary->reason_count + 1) * sizeof(Holdfast__V1__ReasonUnits *));
@@ -344,7 +356,9 @@ static bool reply_movement_report(struct query_run *run, const struct report_req
         response.totals = reply_movements(run->arena, request->warehouse, &report->totals);
         response.row_count = report->row_count;
     }
-    response.log_index = run->applied_index;
+    response.log_index = report->log_index;
+    response.is_final = report->is_final;
+    response.final_at = timestamp(run->arena, report->final_ms);
     response.age = run->age;
     response.since = timestamp(run->arena, report->since_ms);
     response.until = timestamp(run->arena, report->until_ms);
@@ -353,9 +367,20 @@ static bool reply_movement_report(struct query_run *run, const struct report_req
     return true;
 }
 
-static bool run_movement_report(struct query_run *run, const struct report_request *request)
+/* Returns a time before which nothing can be booked that the state lacks. An idle cluster writes no
+ * entries, so the time of the last one is not enough. A stale state may lack any later entry. */
+static int64_t state_time_ms(const struct query_run *run)
+{
+    int64_t last_entry_ms = ledger_time_ms(run->ledger);
+    int64_t settled_ms = run->age == nullptr ? run->now_ms - LONGEST_COMMIT_MS : 0;
+    return last_entry_ms > settled_ms ? last_entry_ms : settled_ms;
+}
+
+static bool run_movement_report(struct query_run *run, struct report_request *request)
 {
     struct movement_report report;
+    request->log_index = run->applied_index;
+    request->state_ms = state_time_ms(run);
     bool ok = ledger_report_movements(run->ledger, request, run->breaks, &report, run->error) &&
               reply_movement_report(run, request, &report);
     if (report.purged_until_ms != 0) {
@@ -396,7 +421,17 @@ struct report_request query_report_request(const Holdfast__V1__GetReportRequest 
         .keep_safety_stock = message->keep_safety_stock,
         .totals_only = message->totals_only,
         .by_occurred = message->by_occurred,
+        .cut_off_ms = query_duration_ms(message->cut_off),
     };
+}
+
+uint64_t query_report_min_index(const Holdfast__V1__GetReportRequest *message, struct arena *arena)
+{
+    if ((int)message->kind != REPORT_MOVEMENTS) {
+        return 0;
+    }
+    const struct report_request request = query_report_request(message, arena);
+    return movement_report_min_index(&request);
 }
 
 bool query_run_get_report(struct query_run *run, const void *decoded)

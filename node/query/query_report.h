@@ -26,5 +26,7 @@ struct report_request query_report_request(const Holdfast__V1__GetReportRequest 
                                            struct arena *arena);
 /* Converts a validated duration to milliseconds. Returns 0 if it is NULL. */
 int64_t query_duration_ms(const Google__Protobuf__Duration *duration);
+/* Returns the log index of the state that the page token continues, or 0 if any state will do. */
+uint64_t query_report_min_index(const Holdfast__V1__GetReportRequest *message, struct arena *arena);
 
 #endif

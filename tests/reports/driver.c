@@ -3,6 +3,7 @@
  *
  *   at MS          sets the time
  *   report JSON    GetReport, as a node runs it: the reply as JSON, or {"error": ...}
+ *   wait-for JSON  the log index that a node would wait for before it runs that GetReport
  *   memory R C W   empties the caches, and sets the bytes for rows, the cache and working memory
  *   duration MS    sets how long each scan takes
  *   replace        tells the caches that a snapshot has replaced the state
@@ -65,12 +66,15 @@ static bool answer(struct fixture *fixture, struct arena *arena, struct arena *r
     assert_non_null(ledger);
 
     report_reuse_upkeep(reuse, now.now_ms);
-    struct report_use use =
-        report_use_begin(reuse, query_read_request(query, arena, request, &type), replies, now);
+    const Holdfast__V1__GetReportRequest *message =
+        query_read_request(query, arena, request, &type);
+    bool is_current =
+        message->cut_off != nullptr && message->consistency != HOLDFAST__V1__CONSISTENCY__STALE;
+    struct report_use use = report_use_begin(reuse, &message->base, replies, now);
     const struct query_state state = {.ledger = ledger,
-                                      .applied_index = fixture->index - 1,
+                                      .applied_index = fixture->index,
                                       .now_ms = fixture->time_ms,
-                                      .age_ms = &use.age_ms,
+                                      .age_ms = is_current ? nullptr : &use.age_ms,
                                       .report = &use.source};
     bool ok = query_run(query, arena, replies, &state, request, reply, error) == QUERY_DONE;
     if (ok && use.is_summary && use.source.cached != NULL && report_use_begin_refresh(&use)) {
@@ -104,6 +108,21 @@ static bool run_report(struct fixture *fixture, struct bytes json, struct buffer
     buffer_free(&request);
     buffer_free(&reply);
     return done;
+}
+
+static void print_min_index(const char *json)
+{
+    const ProtobufCMessageDescriptor *type = &holdfast__v1__get_report_request__descriptor;
+    struct query_freshness freshness = {};
+    struct buffer request = {};
+    struct arena arena;
+    struct error error;
+    arena_init(&arena, LIMIT_DECODE_BYTES);
+    assert_true(message_from_json(type, bytes_of_string(json), &request, &error) &&
+                query_check(query_of(type), &arena, buffer_bytes(&request), &freshness, &error));
+    printf("%" PRIu64 "\n", freshness.min_index);
+    arena_free(&arena);
+    buffer_free(&request);
 }
 
 static void print_report(struct fixture *fixture, const char *json)
@@ -148,6 +167,8 @@ int main(int argc, char **argv)
             puts("OK");
         } else if (strcmp(line, "scans") == 0) {
             printf("%u\n", scans);
+        } else if (strncmp(line, "wait-for ", 9) == 0) {
+            print_min_index(line + 9);
         } else if (strncmp(line, "report ", 7) == 0) {
             print_report(&fixture, line + 7);
         } else {

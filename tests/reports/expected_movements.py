@@ -17,6 +17,15 @@ class Change:
     booked: int
     occurred: int
     reason: str = ""
+    rests_on: "Observation | None" = None  # a correction's observation
+
+
+@dataclasses.dataclass(eq=False)
+class Observation:
+    cause: str
+    time: int
+    units: int
+    is_opening: bool
 
 
 class Level:
@@ -25,30 +34,65 @@ class Level:
     def __init__(self) -> None:
         self.movements: list[Change] = []
         self.corrections: list[Change] = []
-        self.observations: list[tuple[int, int]] = []  # (time, units), oldest first
+        self.discards: list[Change] = []  # arrivals that were written off at once, and their write-offs
+        self.losses: list[Change] = []  # in transit
+        self.observations: list[Observation] = []  # oldest first
 
     def quantity_at(self, time: float) -> int:
-        observed_at, units = max((each for each in self.observations if each[0] <= time), default=(0, 0))
+        known = [(each.time, each.units) for each in self.observations if each.time <= time]
+        observed_at, units = known[-1] if known else (0, 0)
         return units + sum(each.units for each in self.movements if observed_at < each.occurred <= time)
 
     def move(self, change: Change) -> None:
         self.movements.append(change)
-        if later := [time for time, _ in self.observations if time >= change.occurred]:
-            self.corrections.append(Change("offsets", -change.units, change.booked, later[0]))
+        if first := next((each for each in self.observations if each.time >= change.occurred), None):
+            self.corrections.append(Change("offsets", -change.units, change.booked, first.time, rests_on=first))
 
     def observe(self, cause: str, units: int, booked: int, occurred: int) -> None:
-        self.corrections.append(Change(cause, units - self.quantity_at(occurred), booked, occurred))
-        self.observations.append((occurred, units))
+        observation = Observation(cause, occurred, units, is_opening=not (self.movements or self.corrections))
+        difference = units - self.quantity_at(occurred)
+        self.corrections.append(Change(cause, difference, booked, occurred, rests_on=observation))
+        self.observations.append(observation)
 
-    def summary(self, since: int, until: int, *, by_occurred: bool) -> dict[str, object]:
+    def undo(self, booked: int) -> None:
+        """Withdraws the newest observation, with the offsets that rest on it."""
+        withdrawn = self.observations.pop()
+        units = sum(each.units for each in self.corrections if each.rests_on is withdrawn)
+        self.corrections.append(Change("offsets", -units, booked, withdrawn.time))
+
+    def summary(self, since: int, until: int, *, by_occurred: bool, cut_off: int = 0) -> dict[str, object]:
+        def date_of(booked: int, occurred: int) -> int:
+            return max(occurred, booked - cut_off if cut_off else 0) if by_occurred else booked
+
         figures = dict.fromkeys(["opening", *CAUSES], 0)
+        late = [0, 0]
         reasons: dict[str, list[int]] = collections.defaultdict(lambda: [0, 0])
-        for change in self.movements + self.corrections:
-            time = change.occurred if by_occurred else change.booked
+        changes = self.movements + self.corrections
+        first = min((date_of(each.booked, each.occurred) for each in changes), default=0)
+        for change in changes + self.discards:
+            occurred = (
+                min(first, change.occurred) if change.rests_on and change.rests_on.is_opening else change.occurred
+            )
+            cause = change.rests_on.cause if change.rests_on and by_occurred else change.cause
+            time = date_of(change.booked, occurred)
             if time < until:
-                figures["opening" if time < since else change.cause] += change.units
+                figures["opening" if time < since else cause] += change.units
             if since <= time < until and change.reason:
                 reasons[change.reason][change.units < 0] += change.units
-        closing = self.quantity_at(until - 1) if by_occurred else sum(figures.values())
-        listed = [{"reason": name, "added": units[0], "removed": units[1]} for name, units in sorted(reasons.items())]
-        return {**figures, "closing": closing, "reasons": listed, "estimatedLevels": 0}
+            if cut_off and occurred < since <= time < until:
+                late[change.units < 0] += change.units
+        return figures | {
+            "closing": self.quantity_at(until - 1) if by_occurred and not cut_off else sum(figures.values()),
+            "reasons": [{"reason": name, "added": n[0], "removed": n[1]} for name, n in sorted(reasons.items())],
+            "estimatedLevels": 0,
+            "lostInTransit": sum(n.units for n in self.losses if since <= date_of(n.booked, n.occurred) < until),
+            "lateAdded": late[0],
+            "lateRemoved": late[1],
+            "provisionalLevels": 0,
+        }
+
+
+def without_kinds(row: dict[str, object]) -> dict[str, object]:
+    """If several observations in a row changed nothing, the history does not show the kind of the first."""
+    kinds = CAUSES[-3:]
+    return row | dict.fromkeys(kinds, 0) | {"offsets": sum(int(str(row[name])) for name in kinds)}

@@ -44,6 +44,11 @@ class Ledger:
         print("report", json.dumps(request), file=self.process.stdin, flush=True)
         return json.loads(self.process.stdout.readline())
 
+    def awaited_index(self, **request) -> int:
+        self.flush()
+        print("wait-for", json.dumps(request), file=self.process.stdin, flush=True)
+        return int(self.process.stdout.readline())
+
     def scans(self) -> int:
         self.flush()
         print("scans", file=self.process.stdin, flush=True)

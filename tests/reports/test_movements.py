@@ -19,70 +19,15 @@ import unittest
 
 sys.dont_write_bytecode = True
 
-from expected_movements import CAUSES, MOVEMENTS, Change, Level  # noqa: E402
-from shop import DAY, MINUTE, Ledger  # noqa: E402
+from expected_movements import MOVEMENTS, Change, Level, without_kinds  # noqa: E402
+from movement_case import HOUR, KIND, NOTHING, START, Case, timestamp  # noqa: E402
+from shop import DAY  # noqa: E402
 
-DRIVER = sys.argv[1]
 ORDERS = sys.argv[2] if len(sys.argv) > 2 else None
-HOUR = 60 * MINUTE
-START = 1_700_000_000_000
-KIND = "REPORT_KIND_MOVEMENTS"
-NOTHING = Level().summary(0, 1, by_occurred=False)
-
-
-def timestamp(ms):
-    return (datetime.datetime.fromtimestamp(0, datetime.UTC) + datetime.timedelta(milliseconds=ms)).isoformat()
 
 
 def time_of(text):
     return int(datetime.datetime.fromisoformat(text).replace(tzinfo=datetime.UTC).timestamp()) * 1000
-
-
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.open()
-
-    def open(self, *arguments):
-        self.ledger = Ledger(DRIVER, *arguments)
-        self.addCleanup(self.ledger.close)
-        self.version = 3 if arguments else 7
-
-    def upgrade(self, version):
-        self.ledger.send(f"raise {version}")
-        self.version = version
-
-    def open_at_version_6(self):
-        self.open("released")
-        self.upgrade(6)
-
-    def book(self, day, *steps):
-        for step in (f"at {START + round(day * DAY)}", *steps):
-            self.ledger.send(step)
-
-    def rows(self, since, until, **request):
-        """All pages, by (sku, warehouse). Checks the order of the rows, their sums and the totals."""
-        request |= {"kind": KIND, "since": timestamp(since), "until": timestamp(until)}
-        rows, token = [], ""
-        while not rows or token:
-            page = self.ledger.report(**request, pageToken=token)
-            self.assertNotIn("error", page)
-            rows += [((row["sku"], row["warehouse"]), row["movements"]) for row in page["rows"]]
-            if not (token := page["nextPageToken"]):
-                break
-        self.assertEqual([key for key, _ in rows], sorted({key for key, _ in rows}))
-        for key, row in rows:
-            self.assertEqual(row["opening"] + sum(row[cause] for cause in CAUSES), row["closing"], key)
-            self.assertEqual(sum(each["added"] + each["removed"] for each in row["reasons"]), row["adjustments"], key)
-        whole = self.ledger.report(**request, totalsOnly=True)
-        self.assertEqual((whole["rows"], whole["rowCount"]), ([], len(rows)))
-        for figure in ("opening", *CAUSES, "closing", "estimatedLevels"):
-            self.assertEqual(whole["totals"]["movements"][figure], sum(row[figure] for _, row in rows), figure)
-        return dict(rows)
-
-    def row(self, first_day, end_day, **request):
-        """The figures of A that are not 0."""
-        row = self.rows(START + first_day * DAY, START + end_day * DAY, **request).get(("A", 1), {})
-        return {name: value for name, value in row.items() if value and name != "reasons"}
 
 
 class Examples(Case):
@@ -151,12 +96,6 @@ class Examples(Case):
                 self.assertEqual(months[0], {"sets": 2, "sales": -5, "closing": -3})
                 self.assertEqual(months[1:], [{"opening": -3, "closing": -3}, {"opening": -3} | figures])
 
-    def closings(self, **request):
-        """Of A in three months; ~ marks an estimate."""
-        self.book(100)
-        rows = (self.row(day, day + 30, **request) for day in (0, 30, 60))
-        return " ".join(f"{row.get('closing', 0)}{'~' * row.get('estimatedLevels', 0)}" for row in rows)
-
     def test_a_shortfall_that_only_observations_saw(self):
         for sold, at_version_6 in ((5, "0~ 0~ 4~"), (7, "-1~ -1~ 4~")):
             for is_old in (False, True):
@@ -185,7 +124,7 @@ class Examples(Case):
         self.book(35, "set A 0 import=i")
         self.book(65, "undo i")
         self.book(95, "set A 4")
-        self.assertEqual([self.closings(), self.closings(byOccurred=True)], ["-3 0 -3"] * 2)
+        self.assertEqual([self.closings(), self.closings(byOccurred=True)], ["-3 0 -3", "-3 -3 -3"])
 
     def test_an_undone_import_offsets_nothing(self):
         self.book(1, "set A 10")
@@ -216,7 +155,7 @@ class Examples(Case):
         self.book(40, "set A 7")
         self.book(50, "sell o A=2 occurred=-45d")
         first, second = (self.row(day, day + 30, byOccurred=True) for day in (0, 30))
-        self.assertEqual(first, {"sets": 10, "sales": -2, "counts": -2, "offsets": 2, "closing": 8})
+        self.assertEqual(first, {"sets": 10, "sales": -2, "closing": 8})
         self.assertEqual(second, {"opening": 8, "sets": -1, "closing": 7})
 
     def replace_purged_shortfall(self):
@@ -270,6 +209,23 @@ class Pages(Case):
             [row] = self.ledger.report(kind=KIND, pageToken=token, byOccurred=by_occurred)["rows"]
             self.assertEqual(row["movements"], NOTHING | {"sets": 5, "closing": 5})
 
+    def test_later_pages_leave_out_bookings_of_the_same_millisecond(self):
+        for request in ({}, {"byOccurred": True}, {"byOccurred": True, "cutOff": "60s"}):
+            self.open()
+            self.book(1, "set A 5", "set B 5", "set C 0", "set D 5")
+            first = self.ledger.report(kind=KIND, maxRows=1, **request)
+            self.book(1, "sell o A=1 B=1 C=1 force", "set D 9", "set E 1")
+            rest = self.ledger.report(kind=KIND, pageToken=first["nextPageToken"], **request)
+            closings = [(row["sku"], row["movements"]["closing"]) for row in first["rows"] + rest["rows"]]
+            self.assertEqual((closings, rest["logIndex"]), ([("A", 5), ("B", 5), ("D", 5)], first["logIndex"]))
+
+    def test_a_node_that_is_behind_waits_for_the_state_of_the_first_page(self):
+        self.book(1, "set A 5", "set B 5")
+        request = {"kind": KIND, "maxRows": 1, "consistency": "STALE"}
+        first = self.ledger.report(**request)
+        awaited = [self.ledger.awaited_index(**request, pageToken=token) for token in ("", first["nextPageToken"])]
+        self.assertEqual(awaited, [0, first["logIndex"]])
+
     def test_invalid_requests(self):
         self.book(1, "set A 5", "set B 5")
         token = self.ledger.report(kind=KIND, maxRows=1)["nextPageToken"]
@@ -279,6 +235,10 @@ class Pages(Case):
             ({"totalsOnly": True, "kind": "REPORT_KIND_STOCK"}, "only to the movement report"),
             ({"pageToken": token, "kind": "REPORT_KIND_STOCK"}, "invalid page token"),
             ({"pageToken": token, "byOccurred": True}, "invalid page token"),
+            ({"cutOff": "60s"}, "with by_occurred"),
+            ({"cutOff": "60s", "byOccurred": True, "kind": "REPORT_KIND_STOCK"}, "only to the movement report"),
+            ({"cutOff": "0s", "byOccurred": True}, "more than 0"),
+            ({"cutOff": f"{3661 * 86400}s", "byOccurred": True}, "at most 3660 days"),
             ({"maxAge": "1s", "consistency": "STALE"}, "omit one"),
         ]:
             with self.subTest(fields):
@@ -309,7 +269,7 @@ class Stories(Case):
             reason = dice.choice(("FOUND", "DAMAGE"))
             self.ledger.send(f"adjust {sku} {units:+} reason={reason}{' force' * (units < 0)}{when}")
             level.move(Change("adjustments", units, now, now - late, reason))
-        elif now - late > level.observations[-1][0]:
+        elif now - late > level.observations[-1].time:
             self.observe(now, late, sku, level, self.reserve + units - 1, admits)
 
     def observe(self, now, late, sku, level, units, admits):
@@ -365,7 +325,8 @@ class Stories(Case):
         for row, expected, where in self.compare(self.tell(2, lambda *_: True)):
             is_marked = row["estimatedLevels"] and where[1]
             unknown = ("opening", "offsets", "closing", "estimatedLevels") if is_marked else ()
-            self.assertEqual(row | {name: expected[name] for name in unknown}, expected, where)
+            found, wanted = (without_kinds(each) if where[1] else each for each in (row, expected))
+            self.assertEqual(found | {name: wanted[name] for name in unknown}, wanted, where)
             seen["marked" if is_marked else "exact"] += 1
         print("rows:", dict(seen))
         self.assertTrue(0 < seen["marked"] < seen["exact"] / 20, seen)

@@ -3,7 +3,7 @@
  * changes by cause, and the closing quantity. MovementSummary in ledger.proto defines the figures.
  *
  * Unlike the reports in report.h, it has no ranking and keeps no result. Each page scans only its
- * own stock levels.
+ * own stock levels, and leaves out what was booked after the first page.
  */
 #ifndef LEDGER_MOVEMENT_REPORT_H
 #define LEDGER_MOVEMENT_REPORT_H
@@ -43,7 +43,11 @@ struct movement_summary {
     int64_t opening;
     int64_t changes[CAUSE_COUNT];
     int64_t closing;
+    int64_t lost_in_transit;
+    int64_t late_added;
+    int64_t late_removed;
     uint64_t estimated_levels;
+    uint64_t provisional_levels;
     struct reason_units *reasons; /* sorted */
     uint32_t reason_count;
 };
@@ -56,6 +60,10 @@ struct movement_row {
 struct movement_report {
     int64_t since_ms;
     int64_t until_ms;
+    uint64_t log_index; /* of the first page */
+    /* With a cut-off; see GetReportResponse. */
+    bool is_final;
+    int64_t final_ms;
     /* If the report failed because the period begins in purged history: the end of that history. */
     int64_t purged_until_ms;
     struct movement_row *rows;
@@ -72,6 +80,8 @@ struct movement_report {
                                            const struct report_request *request,
                                            const struct ledger_yield_hook *yield_hook,
                                            struct movement_report *report, struct error *error);
+/* Returns the log index that a state must have reached to serve the request's cursor, or 0. */
+uint64_t movement_report_min_index(const struct report_request *request);
 void movement_report_free(struct movement_report *report);
 
 #endif

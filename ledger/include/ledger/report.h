@@ -48,6 +48,8 @@ struct report_request {
     bool keep_safety_stock;
     bool totals_only;
     bool by_occurred;   /* date each change by when it occurred, not when it was recorded */
+    int64_t cut_off_ms; /* only for REPORT_MOVEMENTS with by_occurred */
+    int64_t state_ms;   /* with cut_off_ms: the snapshot has all that is booked before this time */
     uint64_t log_index; /* the snapshot's log index, which identifies the result in cursors */
     /* Memory for the result's rows. The result always has at least the requested page. */
     size_t row_bytes;

@@ -65,7 +65,7 @@ static void return_goods(struct shop *shop, struct episode *order)
     }
     unpack_units(shop, order, shelf, units, &request.command);
     order->sold_units -= units;
-    if (shop->hooks.sold != NULL && !request.command.discard) {
+    if (shop->hooks.sold != NULL) {
         shop->hooks.sold(shop, shelf, -units);
     }
     report_movement(shop, order, request);

@@ -26,6 +26,8 @@ struct diary {
         agreed_ms[MAX_SHELVES]; /* the newest observation that its history row does not explain */
     int64_t basis_ms[MAX_SHELVES];
     bool is_past_inexact[MAX_SHELVES];
+    int64_t net_ms[MAX_SHELVES]; /* the newest observation that stated marks or left units out */
+    bool is_closing_inexact[MAX_SHELVES];
     bool has_been_short[MAX_SHELVES];
     int64_t blocked[MAX_SHELVES];
     bool is_past_block_inexact[MAX_SHELVES];
@@ -83,16 +85,10 @@ static bool hides_marks(const struct stock_record *stock)
 /* The history shows neither hidden marks, nor an observation that changed nothing, nor the units
  * that one stated as marked or left out. If one of them mattered, a report can only estimate the
  * stock level's past quantities. Only the movement report reads shortfalls. */
-static void after_command(struct shop *shop, const struct request *request,
-                          const struct reply *reply)
+static void after_command(struct shop *shop, const struct request *request, const struct reply *)
 {
     struct diary *diary = shop->hooks.context;
     const struct ledger_command *command = &request->command;
-    if (command->kind == LEDGER_RETURN_ORDER && command->discard && !reply->replayed &&
-        reply->verdict == LEDGER_OK) {
-        /* The units never reach a shelf, so the ledger does not keep their time. */
-        note_sale(shop, request->site, -request->lines[0].quantity);
-    }
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         size_t at = shelf_index(shop, shelf);
         const struct stock_record stock = shop_stock_level(shop, shelf);
@@ -104,6 +100,12 @@ static void after_command(struct shop *shop, const struct request *request,
             bool is_new = stock_basis_ms(&stock) != diary->basis_ms[at];
             diary->agreed_ms[at] = is_new ? stock_basis_ms(&stock) : diary->agreed_ms[at];
         }
+        if ((is_net || command->has_damaged) && stock_basis_ms(&stock) != diary->basis_ms[at]) {
+            diary->net_ms[at] = stock_basis_ms(&stock);
+        }
+        diary->is_closing_inexact[at] |=
+            hides_marks(&stock) || (has_rows && command->occurred_at_ms != 0 &&
+                                    command->occurred_at_ms <= diary->net_ms[at]);
         note_blocked_units(shop, shelf);
         diary->is_past_block_inexact[at] |=
             has_rows && (command->occurred_at_ms != 0 || command->kind == LEDGER_BATCH) &&
@@ -183,7 +185,7 @@ static struct movement_report run_movements(struct shop *shop, struct report_req
 
 /* The closing quantity is always the next period's opening quantity, even if it is inexact. */
 static void compare_movements(struct shop *shop, const struct report_request *request,
-                              const struct report_figures *story, bool is_past_inexact)
+                              const struct report_figures *story, bool is_closing_inexact)
 {
     struct report_request following = *request;
     following.since_ms = request->until_ms;
@@ -195,7 +197,9 @@ static void compare_movements(struct shop *shop, const struct report_request *re
     expect(shop, request, "returns", (double)totals->changes[CAUSE_returns],
            (double)story->returned);
     expect(shop, request, "next opening", (double)next.totals.opening, (double)totals->closing);
-    if (!is_past_inexact) {
+    shop->story->totals->compared += !is_closing_inexact;
+    shop->story->totals->not_compared += is_closing_inexact;
+    if (!is_closing_inexact) {
         expect(shop, request, "closing", (double)totals->closing, (double)story->on_hand);
     }
     movement_report_free(&report);
@@ -210,6 +214,7 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
     bool has_new_shelf = false;
     bool knows_blocked_units = !shop_has_trait(shop, LOTS) || shop_has_trait(shop, TRUE_LOTS);
     bool is_past_inexact = false;
+    bool is_closing_inexact = false;
     bool has_been_short = false;
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         if (shelf->warehouse == request->warehouse &&
@@ -225,12 +230,20 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
             knows_blocked_units &=
                 !shelf->has_unknown_marks &&
                 !(request->by_occurred && diary->is_past_block_inexact[shelf_index(shop, shelf)]);
+            is_closing_inexact |=
+                shelf_total_is_unknown(shelf) ||
+                (request->by_occurred && diary->is_closing_inexact[shelf_index(shop, shelf)]);
             is_past_inexact |= shelf_total_is_unknown(shelf);
             is_past_inexact |=
                 request->by_occurred && diary->is_past_inexact[shelf_index(shop, shelf)];
         }
     }
-    compare_movements(shop, request, &story, is_past_inexact);
+    compare_movements(shop, request, &story, is_closing_inexact);
+    if (request->by_occurred) { /* a cut-off that is longer than every delay moves nothing */
+        struct report_request with_cut_off = *request;
+        with_cut_off.cut_off_ms = shop->now_ms - START_MS;
+        compare_movements(shop, &with_cut_off, &story, is_closing_inexact);
+    }
     is_past_inexact |= request->by_occurred && has_been_short;
     struct report report = run_report(shop, *request);
     const struct report_figures *totals = &report.totals;

@@ -1,0 +1,99 @@
+/* observation_times.c - see observation_times.h. */
+#include "reports/observation_times.h"
+
+#include <assert.h>
+
+#include "commands/lines.h"
+#include "reports/scan.h"
+
+uint32_t observation_times_find(const struct observation_times *times, int64_t time_ms)
+{
+    uint32_t low = 0;
+    uint32_t high = times->count;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (times->items[middle].time_ms < time_ms) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+static void insert_at(struct observation_times *times, uint32_t at, int64_t time_ms,
+                      enum movement_cause cause)
+{
+    size_t size = sizeof *times->items;
+    times->items = array_grow(times->items, &times->capacity, times->count + 1, size);
+    memmove(&times->items[at + 1], &times->items[at], (times->count++ - at) * size);
+    times->items[at] = (struct past_observation){.time_ms = time_ms, .cause = cause};
+}
+
+void observation_times_add(struct observation_times *times, int64_t time_ms,
+                           enum movement_cause cause)
+{
+    if (times->count == 0 || time_ms > times->items[times->count - 1].time_ms) {
+        insert_at(times, times->count, time_ms, cause);
+    }
+}
+
+bool observation_times_insert(struct observation_times *times, int64_t time_ms,
+                              enum movement_cause cause)
+{
+    uint32_t at = observation_times_find(times, time_ms);
+    if ((at == 0 && times->has_opening) ||
+        (at < times->count && times->items[at].time_ms == time_ms)) {
+        return false;
+    }
+    insert_at(times, at, time_ms, cause);
+    return true;
+}
+
+void observation_times_insert_named(struct observation_times *times,
+                                    struct observation_times *rowless,
+                                    const struct signed_details *details, int64_t until_ms)
+{
+    const struct past_observation named[] = {
+        {.time_ms = details->last_count_ms, .cause = CAUSE_counts},
+        {.time_ms = details->previous_basis_ms, .cause = CAUSE_sets},
+    };
+    for (size_t i = 0; i < sizeof named / sizeof *named && details->last_count_ms != 0; i++) {
+        int64_t time_ms = named[i].time_ms;
+        if (time_ms > NEVER_OBSERVED_MS && time_ms <= until_ms &&
+            observation_times_insert(times, time_ms, named[i].cause) && rowless != nullptr) {
+            observation_times_insert(rowless, time_ms, named[i].cause);
+        }
+    }
+}
+
+void observation_times_add_units(struct observation_times *times, int64_t time_ms, int64_t units)
+{
+    uint32_t at = observation_times_find(times, time_ms);
+    if (at < times->count && times->items[at].time_ms == time_ms) {
+        report_add(&times->items[at].units, units);
+    }
+}
+
+bool observation_times_pop(struct observation_times *times, int64_t after_ms,
+                           struct past_observation *popped)
+{
+    if (times->count == (times->has_opening ? 1 : 0) ||
+        times->items[times->count - 1].time_ms <= after_ms) {
+        return false;
+    }
+    *popped = times->items[--times->count];
+    return true;
+}
+
+bool observation_times_withdraw(struct observation_times *times, const struct history_record *undo,
+                                int64_t units)
+{
+    assert(undo->op == HISTORY_CORRECTION && undo->report_ms != 0);
+    times->count = observation_times_find(times, undo->details.previous_basis_ms + 1);
+    bool withdraws_opening = times->has_opening && times->count == 0;
+    times->has_opening = times->has_opening && !withdraws_opening;
+    /* The restored observation may have the same time, and then shares its entry. */
+    observation_times_add_units(times, undo->report_ms, units);
+    return withdraws_opening;
+}

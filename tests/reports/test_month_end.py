@@ -1,0 +1,349 @@
+#!/usr/bin/python3
+"""A month has the right figures by time of occurrence, and with a cut-off it stays closed.
+
+usage: test_month_end.py DRIVER
+"""
+
+import collections
+import itertools
+import math
+import random
+import sys
+import unittest
+
+sys.dont_write_bytecode = True
+
+from expected_movements import MOVEMENTS, Change, Level, without_kinds  # noqa: E402
+from movement_case import HOUR, KIND, NOTHING, START, Case, timestamp  # noqa: E402
+from shop import DAY  # noqa: E402
+
+MONTH = 30 * DAY
+CUT_OFF = 5 * DAY
+OCCURRED = {"byOccurred": True}
+CLOSED = {"byOccurred": True, "cutOff": f"{CUT_OFF // 1000}s"}
+
+
+def count(name, units):
+    return f"open {name} A", f"submit {name} A={units}", f"post {name}"
+
+
+class Figures(Case):
+    def quantities(self, *days):
+        """Of A at the start of each day. The movement report must agree with the other reports."""
+        found = []
+        for day in days:
+            period = {"since": timestamp(START + day * DAY - 1), "until": timestamp(START + day * DAY), **OCCURRED}
+            closing = self.ledger.report(kind=KIND, totalsOnly=True, **period)["totals"]["movements"]["closing"]
+            for kind in ("REPORT_KIND_STOCK", "REPORT_KIND_TURNOVER"):
+                self.assertEqual(self.ledger.report(kind=kind, **period)["totals"]["onHand"], closing, (kind, day))
+            found.append(closing)
+        return found
+
+    def test_an_undone_feed_leaves_its_month(self):
+        for version, closing in ((7, 999), (8, 9)):
+            self.open_at_version(version)
+            self.book(1, "set A 10")
+            self.book(31, "set A 1000 as-of=-2d import=wrong")
+            self.book(33, "undo wrong", "set A 9 as-of=-4d import=right")
+            self.book(60)
+            self.assertEqual(self.quantities(28, 30, 40), [10, closing, 9])
+            self.assertEqual(self.row(0, 30)["closing"], 10)
+
+    def test_each_feed_of_one_undo_is_withdrawn_at_its_own_time(self):
+        self.book(1, "set A 10")
+        self.book(29, "set A 1000 as-of=-1h import=first")
+        self.book(31, "set A 500 as-of=-1h import=second")
+        self.book(32, "sell o A=1 occurred=-4d", "sell p A=2 occurred=-36h")
+        self.book(33, "undo first", "undo second")
+        self.book(60)
+        self.assertEqual(self.quantities(27, 30, 32, 40), [10, 9, 7, 7])
+
+    def test_an_undone_first_import_leaves_no_opening(self):
+        self.book(31, "set A 1000 as-of=-1h import=wrong", "adjust A +2 occurred=-9d")
+        self.book(33, "undo wrong")
+        self.book(60)
+        self.assertEqual(self.quantities(25, 32, 40), [2, 2, 2])
+
+    def test_later_observations_do_not_move_an_offset(self):
+        for later in (count("again", 10), ["set A 10 as-of=-1h import=feed"], ["set A 10"], ["set A 4"]):
+            self.open()
+            self.book(1, "set A 10")
+            self.book(29, *count("c", 10))
+            self.book(32, "sell o A=2 occurred=-4d")
+            self.assertEqual(self.quantities(30), [10])
+            self.book(35, *later)
+            self.assertEqual(self.quantities(30), [10])
+            self.assertEqual(self.row(0, 30, **OCCURRED), {"sets": 10, "sales": -2, "counts": 2, "closing": 10})
+
+    def test_an_offset_finds_a_count_behind_feeds(self):
+        self.book(1, "set A 10")
+        self.book(29, *count("c", 10))
+        self.book(31, "set A 10 as-of=-1h import=unchanged")
+        self.book(32, "set A 7 as-of=-1h import=changed")
+        self.book(33, "sell o A=2 occurred=-5d")
+        self.assertEqual(self.quantities(30, 33), [10, 7])
+        self.assertEqual(self.row(0, 30, **OCCURRED)["counts"], 2)
+
+    def test_late_sales_reduce_the_loss_that_a_count_found(self):
+        self.book(1, "set A 500")
+        self.book(10, *count("c", 400))
+        self.book(11, "sell o A=60 occurred=-2d")
+        common = {"opening": 500, "sales": -60, "closing": 400}
+        self.assertEqual(self.row(2, 12, **OCCURRED), common | {"counts": -40})
+        self.assertEqual(self.row(2, 12), common | {"counts": -100, "offsets": 60})
+        self.assertEqual(self.ledger.report(kind="REPORT_KIND_ACCURACY")["totals"]["accuracy"]["unitsShort"], 40)
+
+    def test_discarded_and_lost_units_count_when_that_occurred(self):
+        destroyed = {"returns": 2, "deliveries": 7, "writeOffs": -9, "lostInTransit": 4}
+        for version in (7, 8):
+            self.open_at_version(version)
+            self.book(1, "set A 100", "sell o A=2", "ship po A=7 to=1 outside", "ship t A=10 to=2", "receive t A=6")
+            self.book(29, *count("c", 88))
+            self.book(33, "return o discard occurred=-5d", "receive po discard occurred=-5d")
+            self.book(33, "recall t lost occurred=-5d")
+            months = [self.row(first, end, **OCCURRED) for first, end in ((2, 30), (30, 34))]
+            unchanged = {"opening": 88, "closing": 88}
+            self.assertEqual(months[:: 1 if version == 8 else -1], [unchanged | destroyed, unchanged])
+            self.assertEqual(self.row(30, 34), unchanged | destroyed)
+            december = {"since": timestamp(START), "until": timestamp(START + MONTH), **OCCURRED}
+            returned = self.ledger.report(kind="REPORT_KIND_BEST_SELLERS", **december)["totals"]["returned"]
+            self.assertEqual(returned, 2 if version == 8 else 0)
+
+    def test_losses_in_transit_are_at_the_source(self):
+        self.book(1, "set A 10", "ship t A=10 to=2", "receive t A=6", "ship po A=50 to=2 outside")
+        self.book(3, "recall t lost", "recall po lost")
+        self.assertEqual(self.row(2, 4), {"lostInTransit": 4})
+        self.assertEqual(self.rows(START, START + MONTH)["A", 2], NOTHING | {"transfersIn": 6, "closing": 6})
+
+
+class CutOff(Case):
+    def finality(self, first_day=0, end_day=30, **request):
+        period = {"since": timestamp(START + first_day * DAY), "until": timestamp(START + end_day * DAY)}
+        pages = [
+            self.ledger.report(kind=KIND, totalsOnly=only, **period, **CLOSED, **request) for only in (False, True)
+        ]
+        [answer] = {(page["isFinal"], page.get("finalAt")) for page in pages}
+        return answer
+
+    def test_late_sales_go_into_the_first_open_month(self):
+        self.book(1, "set A 100")
+        self.book(34, "sell o A=1 occurred=-10d")
+        self.book(50, "sell p A=59 occurred=-25d")
+        self.assertEqual(self.row(0, 30, **CLOSED), {"sets": 100, "sales": -1, "closing": 99})
+        self.assertEqual(self.row(30, 60, **CLOSED), {"opening": 99, "sales": -59, "lateRemoved": -59, "closing": 40})
+        self.assertEqual(self.row(0, 30, **OCCURRED)["sales"], -60)
+
+    def test_the_last_millisecond_before_the_cut_off(self):
+        self.book(1, "set A 100")
+        for units, time in ((1, START + MONTH + CUT_OFF - 1), (2, START + MONTH + CUT_OFF)):
+            self.assertFalse(self.finality()[0])
+            self.ledger.send(f"at {time}")
+            self.ledger.send(f"sell o{units} A={units} occurred=-20d")
+        self.assertEqual((self.finality(), self.row(0, 30, **CLOSED)["sales"]), ((True, None), -1))
+
+    def test_a_late_sale_does_not_move_an_opening_into_a_closed_month(self):
+        for created in (32, 40):
+            self.open()
+            self.book(created, "set A 100")
+            self.book(50, "sell o A=1 occurred=-25d")
+            self.assertEqual(self.row(0, 30, **CLOSED), {})
+            self.assertEqual(self.row(0, 30, **OCCURRED)["closing"], 100)
+            self.assertEqual(self.row(30, 60, **CLOSED), {"sets": 101, "sales": -1, "lateRemoved": -1, "closing": 100})
+
+    def test_a_late_approval_is_stated(self):
+        self.book(1, "set A 100")
+        self.book(29, "open c A", "submit c A=20")
+        self.book(40, "post c")
+        self.assertEqual(self.row(30, 60, **CLOSED), {"opening": 100, "counts": -80, "lateRemoved": -80, "closing": 20})
+
+    def test_finality_goes_by_the_state_that_was_read(self):
+        waiting = (False, timestamp(START + MONTH + CUT_OFF).replace("+00:00", "Z"))
+        self.book(1, "set A 100")
+        self.assertEqual(self.finality(), waiting)
+        self.book(35.0001)  # an entry from before the cut-off may still be on its way
+        self.assertEqual(self.finality(), waiting)
+        self.book(36)
+        self.assertEqual((self.finality(), self.finality(consistency="STALE")), ((True, None), waiting))
+        self.book(36, "tick")
+        self.assertEqual(self.finality(consistency="STALE"), (True, None))
+        self.assertFalse(self.ledger.report(kind=KIND, until=timestamp(START + MONTH), **OCCURRED)["isFinal"])
+
+    def test_later_pages_keep_the_cut_off_and_the_finality_of_the_first(self):
+        request = {"kind": KIND, "until": timestamp(START + MONTH)}
+        self.book(1, "set A 1", "set B 1")
+        self.book(34)
+        request["pageToken"] = self.ledger.report(**request, **CLOSED, maxRows=1)["nextPageToken"]
+        self.book(36, "tick")
+        self.assertFalse(self.ledger.report(**request, **CLOSED)["isFinal"])
+        for other in (OCCURRED, OCCURRED | {"cutOff": "60s"}):
+            self.assertIn("invalid page token", self.ledger.report(**request, **other)["error"])
+
+    def test_an_offset_from_before_version_8_keeps_its_periods_open(self):
+        self.open_at_version(7)
+        self.book(1, "set A 10")
+        self.book(29, *count("c", 10))
+        self.book(32, "sell o A=2 occurred=-4d")
+        self.upgrade(8)
+        self.book(100, "tick")
+        self.assertEqual([self.finality(day, day + 30) for day in (0, 30, 60)], [(False, None)] * 2 + [(True, None)])
+        self.assertEqual(self.row(0, 30, **CLOSED)["provisionalLevels"], 1)
+
+
+class Story:
+    """Two warehouses whose tills, feeds, counts and transfers are reported up to three weeks late."""
+
+    def __init__(self, ledger, seed, *, repeats_figures):
+        self.ledger = ledger
+        self.dice = random.Random(seed)
+        self.repeats_figures = repeats_figures  # an observation may agree with the ledger
+        self.levels = collections.defaultdict(Level)
+        self.counts = {}  # by stock level: (id, time, units), until it is posted
+        self.imports = {}  # by stock level: the id of its newest observation, if that can be undone
+        self.transfers = []
+        self.seen = collections.Counter()
+        self.now = self.late = 0
+
+    def step(self, now):
+        self.now = now
+        self.late = self.dice.choice((0, self.dice.randrange(1, 4 * DAY), self.dice.randrange(1, 21 * DAY)))
+        self.late = self.late if now - self.late > START else 0
+        self.ledger.send(f"at {now}")
+        for overdue in [key for key, (_, time, _) in self.counts.items() if time < now - 12 * DAY]:
+            self.count(overdue, "")
+        key = (f"S{self.dice.randrange(4 + (now - START) // (10 * DAY)):02}", self.dice.choice((1, 2)))
+        actions = {self.sell: 8, self.deliver: 3, self.feed: 4, self.count: 2, self.undo: 2, self.ship: 2, self.end: 3}
+        [action] = self.dice.choices(list(actions), list(actions.values()))
+        (action if key in self.levels else self.create)(key, "{}@{}".format(*key))
+
+    def move(self, step, key, *changes):
+        self.ledger.send(step + (f" occurred=-{self.late}ms" if self.late else ""))
+        for cause, units in changes:
+            reason = "TEST" if cause == "adjustments" else ""
+            self.levels[key].move(Change(cause, units, self.now, self.now - self.late, reason))
+
+    def create(self, key, name):
+        self.ledger.send(f"set {name} 50 as-of=-{self.late}ms")
+        self.levels[key].observe("sets", 50, self.now, self.now - self.late)
+
+    def sell(self, key, name):
+        units = self.dice.randint(1, 9)
+        self.move(f"sell o{self.now} {name}={units} force", key, ("sales", -units))
+        self.seen.update(sold=units, sales_after_the_cut_off=self.late > CUT_OFF)
+
+    def deliver(self, key, name):
+        self.move(f"adjust {name} +20", key, ("adjustments", 20))
+
+    def figure(self, key, time):
+        expected = self.levels[key].quantity_at(time)
+        error = self.dice.choice((-3, 2, 900, *[0, 0, 0] * self.repeats_figures))
+        return expected + error if expected + error >= 0 else abs(expected) + 1
+
+    def feed(self, key, name):
+        level, time = self.levels[key], self.now - self.late
+        if key not in self.counts and time > level.observations[-1].time:
+            units = self.figure(key, time)
+            self.imports.pop(key, None)
+            if units != level.quantity_at(time):
+                self.imports[key] = f"i{self.now}"
+            self.ledger.send(f"set {name} {units} as-of=-{self.late}ms import=i{self.now}")
+            level.observe("sets", units, self.now, time)
+            self.seen.update(feeds=1)
+
+    def count(self, key, _):
+        if key in self.counts:
+            count_id, time, units = self.counts.pop(key)
+            self.ledger.send(f"post {count_id}")
+            self.levels[key].observe("counts", units, self.now, time)
+            self.seen.update(counts=1)
+        else:
+            count_id, _, units = self.counts[key] = (f"c{self.now}", self.now, self.figure(key, self.now))
+            self.imports.pop(key, None)
+            self.ledger.send(f"open {count_id} {key[0]} in={key[1]}")
+            self.ledger.send(f"submit {count_id} {key[0]}={units}")
+
+    def undo(self, key, _):
+        if key in self.imports:
+            self.ledger.send(f"undo {self.imports.pop(key)}")
+            self.levels[key].undo(self.now)
+            self.seen.update(undos=1)
+
+    def ship(self, key, name):
+        if (key[0], 3 - key[1]) in self.levels:
+            self.move(f"ship t{self.now} {name}=5 to={3 - key[1]} force", key, ("transfersOut", -5))
+            self.transfers.append((f"t{self.now}", key, self.now))
+
+    def end(self, *_):
+        if not self.transfers:
+            return
+        transfer, source, shipped = self.transfers.pop(0)
+        destination = (source[0], 3 - source[1])
+        self.late = min(self.late, self.now - shipped - 2)
+        ending = self.dice.choice(("received", "received", "discarded", "lost"))
+        self.seen.update([ending])
+        if ending == "received":
+            self.move(f"receive {transfer}", destination, ("transfersIn", 5))
+        elif ending == "discarded":
+            self.move(f"receive {transfer} discard", destination)
+            for cause, units in (("transfersIn", 5), ("writeOffs", -5)):
+                self.levels[destination].discards.append(Change(cause, units, self.now, self.now - self.late))
+        else:
+            self.move(f"recall {transfer} lost", source)
+            self.levels[source].losses.append(Change("lost", 5, self.now, self.now - self.late))
+
+
+class Months(Case):
+    MONTHS = 5
+
+    def month(self, number):
+        return START + number * MONTH, START + (number + 1) * MONTH
+
+    def tell(self, seed, *, repeats_figures):
+        """Returns the story, and each month's rows as they were when its cut-off passed."""
+        self.open()
+        story = Story(self.ledger, seed, repeats_figures=repeats_figures)
+        closes = [self.month(number)[1] + CUT_OFF for number in range(self.MONTHS + 1)]
+        times = story.dice.sample(range(START + HOUR, START + self.MONTHS * MONTH, 7), 1500)
+        filed = []
+        for now in sorted(times + closes):
+            if now in closes:
+                self.ledger.send(f"at {now}")
+                self.ledger.send("tick")
+                since, until = self.month(len(filed))
+                filed.append(self.rows(since, until, maxRows=7, **CLOSED))
+                period = {"since": timestamp(since), "until": timestamp(until)}
+                self.assertTrue(self.ledger.report(kind=KIND, **period, **CLOSED)["isFinal"])
+            else:
+                story.step(now)
+        return story, filed
+
+    def check(self, story, filed, seen):
+        for number, rows in enumerate(filed):
+            self.assertEqual(self.rows(*self.month(number), **CLOSED), rows, number)
+        for key, level in story.levels.items():
+            rows = [month.get(key, NOTHING) for month in filed]
+            openings = [row["opening"] for row in rows] + [level.quantity_at(math.inf)]
+            self.assertEqual(openings, [0] + [row["closing"] for row in rows], key)
+            for number, row in enumerate(rows):
+                expected = level.summary(*self.month(number), by_occurred=True, cut_off=CUT_OFF)
+                seen.update(rows=1, estimated=row["estimatedLevels"], moved_in=row["lateRemoved"] != 0)
+                if not story.repeats_figures:
+                    self.assertEqual(row, expected, (key, number))
+                    continue
+                exact = (*MOVEMENTS, "lostInTransit", *(() if row["estimatedLevels"] else ("offsets", "closing")))
+                found, wanted = ([without_kinds(each)[name] for name in exact] for each in (row, expected))
+                self.assertEqual(found, wanted, (key, number))
+        self.assertEqual(-sum(row["sales"] for rows in filed for row in rows.values()), story.seen["sold"])
+
+    def test_filed_months_never_change_and_equal_the_second_implementation(self):
+        seen = collections.Counter()
+        for seed, repeats_figures in itertools.product(range(8), (False, True)):
+            with self.subTest(seed=seed, repeats_figures=repeats_figures):
+                story, filed = self.tell(seed, repeats_figures=repeats_figures)
+                self.check(story, filed, seen)
+                seen += story.seen
+        print("exercised:", dict(seen))
+        self.assertGreater(min(seen[name] for name in ("undos", "counts", "lost", "discarded", "moved_in")), 100)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
