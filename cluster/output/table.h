@@ -22,7 +22,7 @@
 
 #include "base/bytes.h"
 
-#define TABLE_COLUMNS 16
+#define TABLE_COLUMNS 17
 
 struct table {
     FILE *out;

@@ -203,6 +203,34 @@ class Reports(ClusterCase):
         self.assertEqual(self.values(*mine, "6d"), [(1, 4, 0), (2, 0, 6)])
         self.assertEqual(self.values(*mine, "2d"), [(1, 3, 0), (2, 6, 0)])
 
+    def test_units_leave_transit_wherever_and_whenever_they_end(self):
+        mine = *self.costs("detour"), "--by", "occurred", "--at"
+        self.batch(
+            "stock set detour 100 --as-of 9d",
+            "transfer ship detour detour=10 --to 2 --occurred-at 8d",
+            "transfer receive detour detour=5 --to 3 --occurred-at 6d",
+            "transfer receive detour detour=1 --discard --occurred-at 4d",
+            "transfer cancel detour --lost --occurred-at 2d",
+        )
+        self.assertEqual(self.values(*mine, "7d"), [(1, 90, 0), (2, 0, 10)])
+        self.assertEqual(self.values(*mine, "5d"), [(1, 90, 0), (3, 5, 0), (2, 0, 5)])
+        self.assertEqual(self.values(*mine, "3d"), [(1, 90, 0), (3, 5, 0), (2, 0, 4)])
+        self.assertEqual(self.values(*mine, "1d"), [(1, 90, 0), (3, 5, 0)])
+        self.assertEqual(self.values(*mine, "7d", "--cut-off", "3d"), [])
+        self.assertEqual(self.values(*mine, "60h", "--cut-off", "3d"), [(1, 90, 0), (3, 5, 0), (2, 0, 4)])
+        movements = "--sku-prefix", "detour", "--warehouse", "1"
+        [row] = self.rows("movements", *self.costs("detour")[:2], *movements)
+        self.assertEqual([row[name] for name in ("closing", "lost_in_transit", "lost_in_transit_value")], [90, 4, 8])
+        table = words_of(self.holdfast("report", "movements", *self.costs("detour")[:2], *movements).stdout)
+        self.assertEqual(table[0], "SKU WH OPENING OUT SETS CLOSING VALUE LOST IN TRANSIT")
+
+    def test_a_value_from_before_the_retention_of_transfers_is_incomplete(self):
+        self.batch(*(f"stock set {level} --as-of 100d" for level in ("old-1 5", "old-2 5", "old-2 5 --warehouse 2")))
+        for sku, at, is_incomplete in (("old-1", "91d", 0), ("old-2", "89d", 0), ("old-2", "91d", 1)):
+            run = self.holdfast("report", "value", *self.costs(sku), "--by", "occurred", "--at", at, "-o", "json")
+            self.assertEqual(json.loads(run.stdout.splitlines()[0])["transit_incomplete"], is_incomplete)
+            self.assertEqual("incomplete: units that were in transit" in run.stderr, is_incomplete)
+
     def test_expired_holds(self):
         mine = self.shop("rate-")
         self.batch("order reserve lapses rate-c=3 --ttl 1s", "order reserve leaves rate-c=1")
@@ -217,7 +245,11 @@ class Reports(ClusterCase):
         run = self.holdfast("report", "value", "-", "--costs", costs, *mine)
         self.assertEqual(
             run.stdout.splitlines()[1:],
-            ["value-a,1,20,0.10,2.00,0,0.00", "value-b,1,85,1234.5678,104938.263,0,0.00", "value-c,1,95,,,0,"],
+            [
+                "value-a,1,20,0.10,2.00,0,0.00,0,0.00,0,0",
+                "value-b,1,85,1234.5678,104938.263,0,0.00,0,0.00,0,0",
+                "value-c,1,95,,,0,,0,,0,0",
+            ],
         )
         self.assertIn("no cost for 1 stock level", run.stderr)
         self.assertEqual(
@@ -260,6 +292,36 @@ class MonthEnd(ClusterCase):
         value = self.holdfast("report", "value", *self.costs("late,2"), *by_occurrence, LAST_MONTH).stdout
         self.assertIn("(total) 1,219 2438.00", words_of(value))
         self.assertIn(f"As of {LAST_DAY} 23:59:59", value)
+
+    def test_a_cut_off_closes_a_period(self):
+        mine = self.shop("cut", "stock set % 100 --as-of 20d", "order sell % %=59 --occurred-at 15d")
+        options = *mine, "--by", "occurred", "--cut-off", "5d"
+        closed = self.holdfast("report", "movements", *options, "--until", "6d").stdout
+        self.assertEqual(words_of(closed)[1], "(total) 0 0")
+        self.assertIn("Final, with a cut-off of 5d.", closed)
+        recent = self.holdfast("report", "movements", *options, "--since", "6d", "-o", "json")
+        row = json.loads(recent.stdout)
+        self.assertEqual([row[name] for name in ("final", "late_added", "late_removed", "closing")], [0, 100, -59, 41])
+        self.assertRegex(recent.stderr, r"not final until \d{4}.*\n.*units added: 100, units removed: 59")
+        for at, words, final in ((("--at", "6d"), "final, with", 1), (("--at", "4d"), "until", 0), ((), "until", 0)):
+            run = self.holdfast("report", "value", *self.costs("cut,1"), *options, *at, "--totals", "-o", "json")
+            self.assertEqual([json.loads(run.stdout)[name] for name in ("on_hand", "final")], [41 * (1 - final), final])
+            self.assertIn(words, run.stderr)
+        for report in (("movements",), ("value", *self.costs("cut,1"))):
+            self.assertIn("--by occurred", self.holdfast("report", *report, "--cut-off", "5d", status=USAGE).stderr)
+
+    def test_both_reports_name_the_shortfall_that_separates_them(self):
+        mine = self.shop("short-", "stock set %a 2", "stock set %b 4", "order sell % %a=5 --force")
+        options = *mine, *self.costs("short-a,10", "short-b,1")
+        booked = "--at", self.json_line("stock", "get", "short-a")["stock"]["updated_at"]
+        self.assertIn("shortfall of 3 units worth 30.00", self.holdfast("report", "movements", *options).stdout)
+        [movements] = self.json_lines("report", "movements", "--totals", *options)
+        for when in ((), booked, (*booked, "--by", "occurred"), (*booked, "--by", "occurred", "--cut-off", "5d")):
+            with self.subTest(when):
+                [value] = self.json_lines("report", "value", "--totals", *options, *when)
+                self.assertEqual((value["value"], value["shortfall_value"], movements["closing_value"]), (4, 30, -26))
+                table = words_of(self.holdfast("report", "value", *options, *when).stdout)
+                self.assertEqual(table[1:4], ["short-b 1 4 1.00 4.00", "(total) 4 4.00", "(shortfall) 3 30.00"])
 
     def test_every_report_prints_its_instants(self):
         costs = self.costs("a,1")

@@ -243,7 +243,7 @@ class InTransit(ExportCase):
         self.assertEqual(self.in_transit("--at", shipped, "--sku-prefix", "s1"), {(sku, 3): 30 for sku in skus[10:]})
 
     def test_a_long_history_ends_the_scan(self):
-        """The scan has one page, which ends within the history of C. The rest is read for each stock level."""
+        """The scan has one page, which ends within the history of C. The rest is read for each SKU."""
         self.load(text_of(dict.fromkeys("ABCD", 5)))
         self.holdfast("transfer", "ship", "t", "A=1", "B=2", "C=3", "D=4", "--to", 2)
         self.batch(["stock adjust C +1 --reason RECEIVE"] * 1200)

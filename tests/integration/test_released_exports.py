@@ -43,12 +43,14 @@ class Upgrade(ImportCase):
             *(("export", kind) for kind in ("history", "transfers", "orders", "stock")),
             ("stock", "history", "--actor", "ann", "-o", "json"),
             ("stock", "history", "--last", 1500, "-o", "json"),
-            ("report", "value", "--costs", self.write("sku,unit_cost\ns5,2\n"), "-"),
         ]
+        value = ("report", "value", "--costs", self.write("sku,unit_cost\ns5,2\n"), "-")
 
         def check() -> None:
             for read in reads:
                 self.assertEqual(self.holdfast(*read).stdout, self.earlier(*read), read)
+            lines = zip(self.holdfast(*value).stdout.splitlines(), self.earlier(*value).splitlines(), strict=True)
+            self.assertEqual([new for new, old in lines if not new.startswith(f"{old},")], [])  # it has more columns
 
         history = self.earlier("export", "history")
         check()

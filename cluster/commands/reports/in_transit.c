@@ -2,8 +2,11 @@
 #include "in_transit.h"
 
 #include "cli/pages.h"
+#include "cli/setting_value.h"
 #include "files/stock_keys.h"
 #include "transit_history.h"
+
+constexpr int64_t RECENT_MS = 600000;
 
 struct transit_search {
     struct in_transit *transit;
@@ -55,15 +58,48 @@ static void add_past_units(struct transit_search *search)
     hf_verdict verdict = transit_history_read(&search->history);
     check_call(search, verdict, search->history.message);
     size_t count;
-    const struct transit_leg *legs = transit_history_legs(&search->history, &count);
-    int64_t units = 0;
+    const struct transit_line *lines = transit_history_lines(&search->history, &count);
     for (size_t i = 0; verdict == HF_OK && i < count; i++) {
-        units += legs[i].units;
-        if (legs[i].is_destination) {
-            add_units(search, legs[i].sku, legs[i].warehouse, units > 0 ? units : 0);
-            units = 0;
+        if (lines[i].units > 0) {
+            add_units(search, lines[i].sku, lines[i].to_warehouse, lines[i].units);
         }
     }
+}
+
+/* ---- purged transfers ---- */
+
+/* Returns true unless all selected SKUs are known to be in a single warehouse. */
+static bool may_have_transfers(struct transit_search *search)
+{
+    struct cli *cli = search->cli;
+    /* Only the list of warehouses is needed, and a recent period reads little history. */
+    const hf_v1_get_report_request query = {.size = sizeof query,
+                                            .kind = HF_V1_REPORT_KIND_STOCK,
+                                            .sku_prefix = search->filter->sku_prefix,
+                                            .since_ms = clock_wall_ms() - RECENT_MS,
+                                            .max_rows = 1};
+    hf_v1_get_report_response *reply;
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_v1_get_report(cli->client, &query, &cli->reading.options, &reply));
+    bool has_several = verdict != HF_OK || reply->warehouse_totals_count > 1;
+    hf_free(reply);
+    return has_several;
+}
+
+/* A transfer is purged order_retention after it closes, and its history rows do not name its
+ * destination. */
+static void check_retention(struct transit_search *search)
+{
+    struct cli *cli = search->cli;
+    hf_settings *settings;
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_get_settings(cli->client, &cli->reading.options, &settings));
+    check_call(search, verdict, settings->message);
+    search->transit->is_incomplete =
+        verdict == HF_OK &&
+        search->filter->at_ms + setting_value(settings, "order_retention") < clock_wall_ms() &&
+        may_have_transfers(search);
+    hf_free(settings);
 }
 
 /* ---- transfers ---- */
@@ -156,6 +192,7 @@ bool in_transit_read(struct in_transit *transit, struct cli *cli,
                                     .history = {.cli = cli,
                                                 .at_ms = filter->at_ms,
                                                 .by_occurred = filter->by_occurred,
+                                                .cut_off_ms = filter->cut_off_ms,
                                                 .sku_prefix = filter->sku_prefix}};
     transit->is_known = true;
     add_transfers(&search, false);
@@ -166,6 +203,9 @@ bool in_transit_read(struct in_transit *transit, struct cli *cli,
     }
     if (can_continue(&search)) {
         add_past_units(&search);
+    }
+    if (can_continue(&search) && filter->at_ms != 0) {
+        check_retention(&search);
     }
     transit_history_free(&search.history);
     id_table_free(&search.open_ids);

@@ -13,6 +13,7 @@ struct transit_filter {
     /* If true, at_ms is compared with the time when a movement occurred, instead of the time when
      * it was booked. */
     bool by_occurred;
+    int64_t cut_off_ms;     /* as in GetReportRequest */
     uint32_t warehouse;     /* the destination; 0 for all */
     const char *sku_prefix; /* may be NULL */
 };
@@ -23,6 +24,8 @@ struct in_transit {
     struct buffer units;    /* an int64_t for each entry of `levels` */
     /* False if the caller may not read the transfers, or the cluster does not keep them. */
     bool is_known;
+    /* Transfers that were in transit at the filter's time may have been purged since. */
+    bool is_incomplete;
 };
 
 /* Fills `transit` with the units in transit that match the filter. Returns false after reporting an

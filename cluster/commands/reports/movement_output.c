@@ -12,6 +12,9 @@ static const struct report_column value_columns[] = {MOVEMENT_FIGURES(X)};
 static const struct report_column reason_columns[] = {
     {"reason", "REASON"}, {"added", ">ADDED"}, {"removed", ">REMOVED"}, {"adjustments", ">NET"}};
 
+static const struct report_column cut_off_columns[] = {
+    {"final", nullptr}, {"late_added", nullptr}, {"late_removed", nullptr}};
+
 static struct report_column *append_columns(struct report_column *end,
                                             const struct report_column *columns, size_t count)
 {
@@ -42,6 +45,16 @@ void movement_columns(struct movement_layout layout,
     }
     if (!layout.is_table) {
         *end++ = (struct report_column){"name", NULL};
+    }
+    if (!layout.is_table && !layout.by_reason) {
+        end =
+            append_columns(end, cut_off_columns, sizeof cut_off_columns / sizeof *cut_off_columns);
+    }
+    if (!layout.by_reason) {
+        *end++ = (struct report_column){"lost_in_transit", "?>LOST IN TRANSIT"};
+    }
+    if (!layout.is_table && !layout.by_reason && layout.has_costs) {
+        *end++ = (struct report_column){"lost_in_transit_value", nullptr};
     }
     *end = (struct report_column){NULL, NULL};
 }
@@ -101,9 +114,22 @@ void movement_write_line(struct report_output *output, struct movement_layout la
             write_value(output, subject->has_values, line->values[i]);
         }
     }
-    if (!layout.is_table) {
-        report_int(output, (int64_t)line->estimated_levels);
-        report_text(output, subject->name);
+    if (layout.is_table) {
+        if (line->lost != 0) {
+            report_int(output, line->lost);
+        } else {
+            report_none(output);
+        }
+        return;
+    }
+    report_int(output, (int64_t)line->estimated_levels);
+    report_text(output, subject->name);
+    report_int(output, line->is_final);
+    report_int(output, line->late_added);
+    report_int(output, line->late_removed);
+    report_int(output, line->lost);
+    if (layout.has_costs) {
+        write_value(output, subject->has_values, line->lost_value);
     }
 }
 
@@ -116,6 +142,7 @@ void movement_write_values(struct report_output *output, const struct movement_l
         write_value(output, is_quantity || totals->values[i] != 0, totals->values[i]);
     }
     report_none(output);
+    write_value(output, totals->lost_value != 0, totals->lost_value);
 }
 
 void movement_write_reason(struct report_output *output, struct movement_layout layout,

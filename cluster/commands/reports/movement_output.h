@@ -41,6 +41,12 @@ struct movement_line {
     int64_t units[FIGURE_COUNT];
     signed_money values[FIGURE_COUNT];
     uint64_t estimated_levels;
+    bool is_final;
+    /* These are not part of the sum. */
+    int64_t late_added;
+    int64_t late_removed;
+    int64_t lost;
+    signed_money lost_value;
 };
 
 struct reason_line {

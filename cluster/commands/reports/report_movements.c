@@ -6,6 +6,7 @@
 #include <stdckdint.h>
 
 #include "cost_file.h"
+#include "cut_off.h"
 #include "movement_output.h"
 #include "output/readable.h"
 #include "report_pages.h"
@@ -23,6 +24,9 @@ struct movement_run {
     struct movement_line totals;
     struct id_table reasons;
     struct reason_line reason_totals[MAX_TOTAL_REASONS + 1]; /* by their number in `reasons` */
+    struct finality finality;
+    int64_t shortfall; /* the negative closing quantities, as a positive sum */
+    signed_money shortfall_value;
     uint64_t levels_without_cost;
     bool overflowed;
 };
@@ -53,6 +57,26 @@ static void add_reason(struct movement_run *run, const struct movement_subject *
     }
 }
 
+/* Fills in the figures of `line` that are not part of its sum, and adds them to the totals. */
+static void add_other_figures(struct movement_run *run, const struct movement_subject *subject,
+                              const hf_v1_movement_summary *summary, struct movement_line *line)
+{
+    int64_t shortfall = summary->closing < 0 ? -summary->closing : 0;
+    line->is_final = cut_off_is_final((struct finality){
+        .final_ms = run->finality.final_ms, .provisional_levels = summary->provisional_levels});
+    line->late_added = summary->late_added;
+    line->late_removed = summary->late_removed;
+    line->lost = summary->lost_in_transit;
+    line->lost_value = value_of(subject, line->lost);
+    run->finality.provisional_levels += summary->provisional_levels;
+    ADD(run, run->totals.late_added, line->late_added);
+    ADD(run, run->totals.late_removed, line->late_removed);
+    ADD(run, run->totals.lost, line->lost);
+    ADD(run, run->totals.lost_value, line->lost_value);
+    ADD(run, run->shortfall, shortfall);
+    ADD(run, run->shortfall_value, value_of(subject, shortfall));
+}
+
 static void add_level(struct movement_run *run, const hf_v1_report_row *row)
 {
     const hf_v1_movement_summary *summary = row->movements;
@@ -70,6 +94,7 @@ static void add_level(struct movement_run *run, const hf_v1_report_row *row)
         ADD(run, run->totals.values[i], line.values[i]);
     }
     run->totals.estimated_levels += line.estimated_levels;
+    add_other_figures(run, &subject, summary, &line);
     run->levels_without_cost +=
         layout.has_costs && !has_cost && (!layout.by_reason || summary->reasons_count > 0);
     for (size_t i = 0; i < summary->reasons_count; i++) {
@@ -120,6 +145,28 @@ static void print_reasons(const struct movement_run *run)
     buffer_free(&text);
 }
 
+static void print_remarks(const struct movement_run *run)
+{
+    char first[READABLE_BYTES];
+    char second[MONEY_TEXT_BYTES];
+    if ((run->totals.late_added | run->totals.late_removed) != 0) {
+        report_remark(run->output,
+                      "the cut-off moved in changes that occurred before this period; units added: "
+                      "%s, units removed: %s",
+                      readable_number(run->totals.late_added, first),
+                      readable_number(-run->totals.late_removed, second));
+    }
+    if (run->shortfall != 0) {
+        report_remark(run->output,
+                      "the closing total is net of a shortfall of %s %s%s%s, which report value "
+                      "shows separately",
+                      readable_number(run->shortfall, first),
+                      readable_plural((uint64_t)run->shortfall, "unit", "units"),
+                      layout.has_costs ? " worth " : "",
+                      layout.has_costs ? signed_money_text(run->shortfall_value, second) : "");
+    }
+}
+
 static void write_footer(const struct movement_run *run, const hf_v1_get_report_response *page)
 {
     struct report_output *output = run->output;
@@ -131,6 +178,10 @@ static void write_footer(const struct movement_run *run, const hf_v1_get_report_
         table_flush(output->table);
     }
     report_print_period(output, page->since_ms, page->until_ms, page->by_occurred);
+    cut_off_print(output, run->finality);
+    if (!layout.by_reason) {
+        print_remarks(run);
+    }
     if (layout.is_table) {
         report_explain_limit(run->wanted_rows, run->rows);
     }
@@ -166,9 +217,11 @@ static void write_pages(struct report_output *output, void *)
         if (!pages_accept(&pages, verdict, page)) {
             continue;
         }
+        run.finality.final_ms = page->final_at_ms;
         for (size_t i = 0; i < page->count; i++) {
             add_level(&run, page->items[i]);
         }
+        run.totals.is_final = cut_off_is_final(run.finality);
         if (run.overflowed) {
             cli_fail(cli, EXIT_CODE_USAGE, "a total is too large; check the quantities and costs");
             pages.more = false;
@@ -179,6 +232,11 @@ static void write_pages(struct report_output *output, void *)
         }
     }
     id_table_free(&run.reasons);
+}
+
+static bool check(struct cli *cli)
+{
+    return cut_off_check(cli) && report_check_period(cli);
 }
 
 static void run_movements(struct cli *cli)
@@ -202,18 +260,20 @@ const struct subcommand report_movements_subcommand = {
     .details = "All figures are signed, so each row adds up, and a shortfall is a negative "
                "quantity. DELIVERED is from suppliers; IN and OUT are transfers. COUNTS, SETS and "
                "OFFSETS are corrections: by counts, by sets and imports, and by undos and offsets "
-               "of late movements. A table hides empty columns.\n\n" REPORT_FILE_HELP,
-    .examples = "holdfast report movements --month 2026-12 --by occurred\n"
+               "of late movements. By occurrence, an offset is part of the count or set that it "
+               "corrects. LOST IN TRANSIT is outside the sum. A table hides empty "
+               "columns.\n\n" REPORT_FILE_HELP,
+    .examples = "holdfast report movements --month 2026-12 --by occurred --cut-off 5d\n"
                 "holdfast report movements --month 2026-12 --costs costs.csv december.csv\n"
                 "holdfast report movements --since 7d --reasons\n",
     .options =
-        OPTIONS(REPORT_UNRANKED_OPTIONS, REPORT_BY_OPTION,
+        OPTIONS(REPORT_UNRANKED_OPTIONS, REPORT_BY_OPTION, REPORT_CUT_OFF_OPTION,
                 FLAG_OPTION("reasons", &layout.by_reason, "List the adjustments by reason instead"),
                 TEXT_OPTION("costs", &source.path, "COSTS", 4096,
                             "Add the values, with this file of unit costs"),
                 TABLE_INPUT_OPTIONS(source.input)),
     .timeout_ms = REPORT_TIMEOUT_MS,
-    .check = report_check_period,
+    .check = check,
     .reads = true,
     .run = run_movements,
 };

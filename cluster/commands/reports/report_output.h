@@ -13,7 +13,7 @@
     "With FILE, the rows are written there as CSV, or as JSON lines with -o json; - is standard "  \
     "output. A file of unit costs is not overwritten."
 
-#define REPORT_MAX_COLUMNS 32 /* in a file; a table has at most TABLE_COLUMNS */
+#define REPORT_MAX_COLUMNS 40 /* in a file; a table has at most TABLE_COLUMNS */
 
 /* A column of a report. An array of columns ends with a NULL key. */
 struct report_column {

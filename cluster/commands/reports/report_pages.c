@@ -4,10 +4,14 @@
  */
 #include "report_pages.h"
 
+#include <ctype.h>
+#include <stdarg.h>
+
 #include "output/readable.h"
 
 /* The number of rows that a table shows without --limit. */
 enum { TABLE_ROWS = 20 };
+constexpr size_t REMARK_BYTES = 512;
 
 /* The values of --by. The "time basis" decides which time places a movement in the report's period:
  * when the ledger booked the movement, or when it occurred. */
@@ -44,6 +48,21 @@ void report_explain_limit(uint64_t shown, uint64_t rows)
     if (shown < rows && !report_options.totals_only) {
         printf("Showing %s of %s rows; --limit 0 shows all.\n",
                readable_number((int64_t)shown, first), readable_number((int64_t)rows, second));
+    }
+}
+
+void report_remark(struct report_output *output, const char *format, ...)
+{
+    char text[REMARK_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    if (output->table != nullptr) {
+        printf("%c%s.\n", toupper((unsigned char)text[0]), text + 1);
+    } else {
+        stdout_flush();
+        cli_note(output->cli, "%s", text);
     }
 }
 

@@ -70,6 +70,10 @@ bool report_check_period(struct cli *cli);
 uint64_t report_wanted_rows(const struct report_output *output, bool needs_all_rows);
 /* Prints a line below a table if it shows fewer than all rows. */
 void report_explain_limit(uint64_t shown, uint64_t rows);
+/* Prints a sentence about the figures: below a table, which must have been flushed, and otherwise
+ * as a note. */
+[[gnu::format(printf, 2, 3)]] void report_remark(struct report_output *output, const char *format,
+                                                 ...);
 /* Fetches and writes the report. Returns false after reporting an error, or if the output was
  * closed before all rows were written. */
 bool report_show(struct cli *cli, const struct report_view *view);

@@ -1,9 +1,9 @@
 /*
  * transit_history.c - see transit_history.h.
  *
- * One scan of the history serves all legs. It also returns the rows of unrelated stock levels,
- * which can be millions if a transfer is old. The scan therefore ends once it has cost about as
- * much as a call for each leg, and the legs that it has not reached are read in that way.
+ * One scan of the history serves all lines. It also returns the rows of unrelated SKUs, which can
+ * be millions if a transfer is old. The scan therefore ends once it has cost about as much as a
+ * call for each SKU, and the SKUs that it has not reached are read in that way.
  */
 #include "transit_history.h"
 
@@ -13,25 +13,18 @@
 #include "cli/pages.h"
 #include "files/stock_keys.h"
 
-enum { LEGS_PER_PAGE = 8 }; /* a page of the scan costs about as much as this many small calls */
+/* A page of the scan costs about as much as reading this many SKUs singly. */
+constexpr size_t SKUS_PER_PAGE = 4;
 
-struct transit_leg *transit_history_legs(const struct transit_history *history, size_t *count)
+struct transit_line *transit_history_lines(const struct transit_history *history, size_t *count)
 {
-    *count = history->legs.len / sizeof(struct transit_leg);
-    return (void *)history->legs.data;
+    *count = history->lines.len / sizeof(struct transit_line);
+    return (void *)history->lines.data;
 }
 
 static int64_t until_ms_after(int64_t last_ms)
 {
     return last_ms != 0 ? last_ms + 1 : 0;
-}
-
-static void add_leg(struct transit_history *history, struct transit_leg leg,
-                    const char *transfer_id, const char *sku)
-{
-    leg.transfer_id = memory_strdup(transfer_id);
-    leg.sku = memory_strdup(sku);
-    buffer_append(&history->legs, &leg, sizeof leg);
 }
 
 void transit_history_add(struct transit_history *history, const hf_v1_transfer_on_its_way *transfer,
@@ -40,251 +33,238 @@ void transit_history_add(struct transit_history *history, const hf_v1_transfer_o
     /* With by_occurred, a change that occurred by at_ms may have been booked as late as the
      * transfer's closing time. That time is 0 for an open transfer. */
     int64_t last_ms = history->by_occurred ? transfer->closed_at_ms : history->at_ms;
-    const struct transit_leg destination = {.warehouse = transfer->to_warehouse,
-                                            .is_destination = true,
-                                            .since_ms = transfer->created_at_ms,
-                                            .until_ms = until_ms_after(last_ms),
-                                            .closed_ms = transfer->closed_at_ms,
-                                            .log_index = log_index};
+    int64_t not_arrived = 0;
     for (size_t i = 0; i < transfer->progress_count; i++) {
-        const hf_v1_transfer_progress *line = transfer->progress[i];
-        if (!bytes_begin_with(bytes_of_string(line->sku), bytes_of_string(history->sku_prefix))) {
+        const hf_v1_transfer_progress *source = transfer->progress[i];
+        const struct bytes sku = bytes_of_string(source->sku);
+        if (!bytes_begin_with(sku, bytes_of_string(history->sku_prefix))) {
             continue;
         }
-        struct transit_leg source = destination;
-        source.warehouse = line->warehouse;
-        source.is_destination = false;
-        source.not_arrived = line->shipped - line->received - line->cancelled;
-        add_leg(history, source, transfer->transfer_id, line->sku);
+        stock_keys_add(&history->ends, sku, source->warehouse);
+        not_arrived += source->shipped - source->received - source->cancelled;
         /* One SKU can have several sources, whose lines are adjacent. */
         if (i + 1 == transfer->progress_count ||
-            strcmp(line->sku, transfer->progress[i + 1]->sku) != 0) {
-            add_leg(history, destination, transfer->transfer_id, line->sku);
+            strcmp(source->sku, transfer->progress[i + 1]->sku) != 0) {
+            const struct transit_line line = {.transfer_id = memory_strdup(transfer->transfer_id),
+                                              .sku = memory_strdup(source->sku),
+                                              .to_warehouse = transfer->to_warehouse,
+                                              .since_ms = transfer->created_at_ms,
+                                              .until_ms = until_ms_after(last_ms),
+                                              .closed_ms = transfer->closed_at_ms,
+                                              .not_arrived = not_arrived,
+                                              .log_index = log_index};
+            stock_keys_add(&history->ends, sku, transfer->to_warehouse);
+            buffer_append(&history->lines, &line, sizeof line);
+            not_arrived = 0;
         }
     }
 }
 
-static void reset_units(struct transit_leg *leg)
-{
-    leg->units = leg->counts_backward ? leg->not_arrived : 0;
-}
-
-static void note_purged(struct transit_history *history, const hf_v1_list_history_response *page)
-{
-    if (page->incomplete_until_ms > history->purged_ms) {
-        history->purged_ms = page->incomplete_until_ms;
-    }
-}
-
-static hf_stock_key level_of(const struct transit_leg *leg)
-{
-    return (hf_stock_key){leg->sku, leg->warehouse};
-}
+/* ---- one row ---- */
 
 static bool is_of_transfer(const hf_v1_history_row *row)
 {
-    return row->op == HF_OP_TRANSFER_OUT || row->op == HF_OP_TRANSFER_IN;
+    return row->op == HF_OP_TRANSFER_OUT || row->op == HF_OP_TRANSFER_IN || row->op == HF_OP_LOST;
 }
 
-/* Adds a row of the leg's stock level, if it is a movement of the leg's transfer. Such a
- * row has the transfer id in order_id. Ids can be reused, so the booking time must match too. */
-static void add_row(const struct transit_history *history, struct transit_leg *leg,
+static int64_t date_of(const struct transit_history *history, const hf_v1_history_row *row)
+{
+    if (!history->by_occurred || row->occurred_at_ms == 0) {
+        return row->time_ms;
+    }
+    int64_t earliest_ms = history->cut_off_ms != 0 ? row->time_ms - history->cut_off_ms : 0;
+    return row->occurred_at_ms > earliest_ms ? row->occurred_at_ms : earliest_ms;
+}
+
+/* Adds a transfer's row of the line's SKU, if it belongs to the line. Such a row has the transfer
+ * id in order_id. Ids can be reused, so the booking time must match too. */
+static void add_row(const struct transit_history *history, struct transit_line *line,
                     const hf_v1_history_row *row)
 {
-    bool is_backdated = history->by_occurred && row->occurred_at_ms != 0;
-    int64_t time_ms = is_backdated ? row->occurred_at_ms : row->time_ms;
-    if (!is_of_transfer(row) || strcmp(row->order_id, leg->transfer_id) != 0 ||
-        row->time_ms < leg->since_ms || (leg->until_ms != 0 && row->time_ms >= leg->until_ms)) {
+    bool is_past = date_of(history, row) <= history->at_ms;
+    if (strcmp(row->order_id, line->transfer_id) != 0 || row->time_ms < line->since_ms ||
+        (line->until_ms != 0 && row->time_ms >= line->until_ms)) {
         return;
     }
-    if (!leg->counts_backward) {
-        leg->units -= time_ms <= history->at_ms ? row->on_hand_change : 0;
-    } else if (time_ms > history->at_ms && row->op == HF_OP_TRANSFER_IN &&
-               row->log_index <= leg->log_index) { /* a newer arrival is still in not_arrived */
-        leg->units += row->on_hand_change;
+    if (row->op == HF_OP_LOST) {
+        line->units -= is_past ? row->requested : 0;
+    } else if (!line->counts_backward) {
+        line->units -= is_past ? row->on_hand_change : 0;
+    } else if (!is_past && row->op == HF_OP_TRANSFER_IN &&
+               row->log_index <= line->log_index) { /* a newer arrival is still in not_arrived */
+        line->units += row->on_hand_change;
     }
 }
 
-/* ---- all legs in one scan ---- */
+/* ---- one scan ---- */
 
-struct leg_scan {
+struct line_scan {
     struct transit_history *history;
-    struct transit_leg **legs; /* sorted by stock level, like the rows */
+    struct transit_line **lines; /* sorted by SKU, like the rows */
     size_t count;
-    size_t done; /* the scan has passed the stock levels of this many legs */
+    size_t done; /* the scan has passed the SKUs of this many lines */
 };
 
-static int compare_legs(const void *a, const void *b)
+static void scan_row(struct line_scan *scan, const hf_v1_history_row *row)
 {
-    return stock_keys_compare(level_of(*(struct transit_leg *const *)a),
-                              level_of(*(struct transit_leg *const *)b));
-}
-
-/* The scan silently omits the stock levels that the user may not read, and a transfer is visible
- * from either end. ListPastStock requires the same access as the history, and refuses such keys. */
-static bool may_read_all(const struct leg_scan *scan)
-{
-    struct cli *cli = scan->history->cli;
-    hf_stock_key keys[LIMIT_PAGE_ROWS];
-    hf_verdict verdict = HF_OK;
-    for (size_t next = 0; next < scan->count && verdict == HF_OK;) {
-        hf_past_stock_list *reply;
-        size_t count = 0;
-        for (; next < scan->count && count < LIMIT_PAGE_ROWS; next++) {
-            hf_stock_key level = level_of(scan->legs[next]);
-            if (count == 0 || stock_keys_compare(keys[count - 1], level) != 0) {
-                keys[count++] = level;
-            }
-        }
-        verdict =
-            CLI_CALL(cli, hf_list_past_stock(cli->client, scan->history->at_ms, keys, count,
-                                             LIMIT_PAGE_ROWS, "", &cli->reading.options, &reply));
-        hf_free(reply);
-    }
-    return verdict == HF_OK;
-}
-
-static void scan_row(struct leg_scan *scan, const hf_v1_history_row *row)
-{
-    const hf_stock_key level = {row->sku, row->warehouse};
     for (size_t i = scan->done; i < scan->count; i++) {
-        int order = stock_keys_compare(level_of(scan->legs[i]), level);
+        int order = strcmp(scan->lines[i]->sku, row->sku);
         if (order < 0) {
             scan->done++;
         } else if (order == 0 && is_of_transfer(row)) {
-            add_row(scan->history, scan->legs[i], row);
+            add_row(scan->history, scan->lines[i], row);
         } else {
             return;
         }
     }
 }
 
-static hf_v1_list_history_request scan_request(const struct leg_scan *scan)
+/* Resets the lines, and returns a request for the rows of all of them. */
+static hf_v1_list_history_request begin_scan(const struct line_scan *scan, const char *sku_prefix)
 {
     hf_v1_list_history_request query = {.size = sizeof query,
                                         .page_size = LIMIT_PAGE_ROWS,
                                         .all_skus = true,
                                         .by_stock_level = true,
-                                        .sku_prefix = scan->history->sku_prefix,
-                                        .since_ms = scan->legs[0]->since_ms,
-                                        .until_ms = scan->legs[0]->until_ms};
-    for (size_t i = 1; i < scan->count; i++) {
-        const struct transit_leg *leg = scan->legs[i];
-        if (leg->since_ms < query.since_ms) {
-            query.since_ms = leg->since_ms;
+                                        .sku_prefix = sku_prefix,
+                                        .since_ms = scan->lines[0]->since_ms,
+                                        .until_ms = scan->lines[0]->until_ms};
+    for (size_t i = 0; i < scan->count; i++) {
+        struct transit_line *line = scan->lines[i];
+        line->units = line->counts_backward ? line->not_arrived : 0;
+        if (line->since_ms < query.since_ms) {
+            query.since_ms = line->since_ms;
         }
-        if (query.until_ms != 0 && (leg->until_ms == 0 || leg->until_ms > query.until_ms)) {
-            query.until_ms = leg->until_ms;
+        if (query.until_ms != 0 && (line->until_ms == 0 || line->until_ms > query.until_ms)) {
+            query.until_ms = line->until_ms;
         }
     }
     return query;
 }
 
-/* A failure only ends the scan. The calls for the remaining legs report it if it persists. */
-static void scan_legs(struct leg_scan *scan)
+/* Reads up to max_pages pages of the SKUs with this prefix, which must include those of the lines.
+ */
+static hf_verdict scan_lines(struct line_scan *scan, const char *sku_prefix, size_t max_pages)
 {
-    struct cli *cli = scan->history->cli;
-    size_t pages_left = scan->count / LEGS_PER_PAGE;
-    if (pages_left == 0 || !may_read_all(scan)) {
-        return;
-    }
-    hf_v1_list_history_request query = scan_request(scan);
-    for (struct pages pages = pages_of(NULL, NULL); pages_next(&pages);) {
-        hf_v1_list_history_response *page;
-        query.page_token = pages.token;
-        hf_verdict verdict =
-            CLI_CALL(cli, hf_v1_list_history(cli->client, &query, &cli->reading.options, &page));
-        bool is_read = pages_accept(&pages, verdict, page);
-        for (size_t i = 0; is_read && i < page->count; i++) {
-            scan_row(scan, page->items[i]);
-        }
-        if (is_read) {
-            note_purged(scan->history, page);
-        }
-        if (is_read && !pages.more) {
-            scan->done = scan->count;
-        }
-        pages.more = pages.more && scan->done < scan->count && --pages_left > 0;
-    }
-}
-
-/* ---- one leg ---- */
-
-static hf_verdict read_leg(struct transit_history *history, struct transit_leg *leg)
-{
+    struct transit_history *history = scan->history;
     struct cli *cli = history->cli;
-    hf_v1_list_history_request query = {.size = sizeof query,
-                                        .sku = leg->sku,
-                                        .warehouse = leg->warehouse,
-                                        .page_size = LIMIT_PAGE_ROWS,
-                                        .since_ms = leg->since_ms,
-                                        .until_ms = leg->until_ms};
+    hf_v1_list_history_request query = begin_scan(scan, sku_prefix);
     hf_verdict verdict = HF_OK;
-    reset_units(leg); /* the scan may have ended within this stock level */
     for (struct pages pages = pages_of(NULL, NULL); pages_next(&pages);) {
         hf_v1_list_history_response *page;
         query.page_token = pages.token;
         verdict =
             CLI_CALL(cli, hf_v1_list_history(cli->client, &query, &cli->reading.options, &page));
-        bool is_read = pages_accept(&pages, verdict, page);
-        for (size_t i = 0; is_read && i < page->count; i++) {
-            add_row(history, leg, page->items[i]);
-        }
-        if (is_read) {
-            note_purged(history, page);
-        } else if (verdict < 0) {
+        if (!pages_accept(&pages, verdict, page)) {
             history->message = memory_strdup(page->message);
+            continue;
         }
+        for (size_t i = 0; i < page->count; i++) {
+            scan_row(scan, page->items[i]);
+        }
+        if (page->incomplete_until_ms > history->purged_ms) {
+            history->purged_ms = page->incomplete_until_ms;
+        }
+        scan->done = pages.more ? scan->done : scan->count;
+        pages.more = scan->done < scan->count && --max_pages > 0;
     }
-    return verdict < 0 ? verdict : HF_OK; /* a stock level that does not exist has no rows */
+    return verdict;
 }
 
-/* ---- all legs ---- */
+/* ---- all lines ---- */
 
-static hf_verdict read_legs(struct transit_history *history, struct transit_leg **legs,
-                            size_t count)
+static int compare_lines(const void *a, const void *b)
 {
-    struct leg_scan scan = {.history = history, .legs = legs, .count = count};
+    return strcmp((*(struct transit_line *const *)a)->sku, (*(struct transit_line *const *)b)->sku);
+}
+
+/* Returns the position after the last line that has the SKU of lines[first]. */
+static size_t end_of_sku(struct transit_line *const *lines, size_t count, size_t first)
+{
+    size_t end = first + 1;
+    while (end < count && strcmp(lines[end]->sku, lines[first]->sku) == 0) {
+        end++;
+    }
+    return end;
+}
+
+static hf_verdict read_lines(struct transit_history *history, struct transit_line **lines,
+                             size_t count)
+{
+    struct line_scan all = {.history = history, .lines = lines, .count = count};
     hf_verdict verdict = HF_OK;
-    qsort((void *)legs, count, sizeof(void *), compare_legs);
-    scan_legs(&scan);
-    for (size_t i = scan.done; i < count && verdict == HF_OK; i++) {
-        verdict = read_leg(history, legs[i]);
+    size_t skus = 0;
+    qsort((void *)lines, count, sizeof(void *), compare_lines);
+    for (size_t i = 0; i < count; i = end_of_sku(lines, count, i)) {
+        skus++;
+    }
+    if (skus >= SKUS_PER_PAGE) {
+        verdict = scan_lines(&all, history->sku_prefix, skus / SKUS_PER_PAGE);
+    }
+    for (size_t i = all.done; i < count && verdict == HF_OK;) {
+        struct line_scan one = {
+            .history = history, .lines = lines + i, .count = end_of_sku(lines, count, i) - i};
+        verdict = scan_lines(&one, lines[i]->sku, SIZE_MAX);
+        i += one.count;
+    }
+    return verdict;
+}
+
+/* A scan silently omits the stock levels that the user may not read, and a transfer is visible from
+ * either end. ListPastStock requires the same access as the history, and refuses such keys. */
+static hf_verdict check_access(struct transit_history *history)
+{
+    struct cli *cli = history->cli;
+    hf_stock_key keys[LIMIT_PAGE_ROWS];
+    hf_verdict verdict = HF_OK;
+    for (uint32_t next = 0; next < history->ends.count && verdict == HF_OK;) {
+        hf_past_stock_list *reply;
+        size_t count = 0;
+        while (next < history->ends.count && count < LIMIT_PAGE_ROWS) {
+            keys[count++] = stock_keys_at(&history->ends, next++);
+        }
+        verdict =
+            CLI_CALL(cli, hf_list_past_stock(cli->client, history->at_ms, keys, count,
+                                             LIMIT_PAGE_ROWS, "", &cli->reading.options, &reply));
+        if (verdict != HF_OK) {
+            history->message = memory_strdup(reply->message);
+        }
+        hf_free(reply);
     }
     return verdict;
 }
 
 /* The rows after at_ms are complete. Otherwise the ledger refuses to list the stock at that time.
  */
-static void count_backward(const struct transit_history *history, struct transit_leg *leg)
+static void count_backward(const struct transit_history *history, struct transit_line *line)
 {
-    leg->counts_backward = true;
-    leg->since_ms = history->at_ms + 1;
-    leg->until_ms = until_ms_after(leg->closed_ms);
-    reset_units(leg);
+    line->counts_backward = true;
+    line->since_ms = history->at_ms + 1;
+    line->until_ms = until_ms_after(line->closed_ms);
 }
 
 hf_verdict transit_history_read(struct transit_history *history)
 {
     size_t count;
-    struct transit_leg *legs = transit_history_legs(history, &count);
-    if (count == 0) {
-        return HF_OK;
+    struct transit_line *lines = transit_history_lines(history, &count);
+    hf_verdict verdict = check_access(history);
+    if (count == 0 || verdict != HF_OK) {
+        return verdict;
     }
-    struct transit_leg **selected = (struct transit_leg **)memory_alloc(count * sizeof(void *));
+    struct transit_line **selected = (struct transit_line **)memory_alloc(count * sizeof(void *));
     for (size_t i = 0; i < count; i++) {
-        selected[i] = &legs[i];
+        selected[i] = &lines[i];
     }
-    hf_verdict verdict = read_legs(history, selected, count);
+    verdict = read_lines(history, selected, count);
     size_t purged = 0;
     for (size_t i = 0; i < count; i++) {
-        if (legs[i].since_ms <= history->purged_ms) {
-            count_backward(history, &legs[i]);
-            selected[purged++] = &legs[i];
+        if (lines[i].since_ms <= history->purged_ms) {
+            count_backward(history, &lines[i]);
+            selected[purged++] = &lines[i];
         }
     }
     if (verdict == HF_OK) {
-        verdict = read_legs(history, selected, purged);
+        verdict = read_lines(history, selected, purged);
     }
     free((void *)selected);
     return verdict;
@@ -293,11 +273,12 @@ hf_verdict transit_history_read(struct transit_history *history)
 void transit_history_free(struct transit_history *history)
 {
     size_t count;
-    struct transit_leg *legs = transit_history_legs(history, &count);
+    struct transit_line *lines = transit_history_lines(history, &count);
     for (size_t i = 0; i < count; i++) {
-        free(legs[i].transfer_id);
-        free(legs[i].sku);
+        free(lines[i].transfer_id);
+        free(lines[i].sku);
     }
-    buffer_free(&history->legs);
+    buffer_free(&history->lines);
+    id_table_free(&history->ends);
     free(history->message);
 }

@@ -3,52 +3,55 @@
  * transfer's own record has only its current state.
  *
  * Normally the movements up to that time are added up. If some of them may have been purged, the
- * later arrivals are added to the record's state instead.
+ * later arrivals are added to the record's state instead. Units can be received in any warehouse,
+ * so a SKU's rows are read in all of them.
  */
 #ifndef CLUSTER_TRANSIT_HISTORY_H
 #define CLUSTER_TRANSIT_HISTORY_H
 
 #include <holdfast/messages.h>
 
+#include "base/id_table.h"
 #include "cli/cli.h"
 
-/* One end of a transfer line: a source, or the destination. */
-struct transit_leg {
+/* One SKU of one transfer, from all its sources. */
+struct transit_line {
     char *transfer_id;
     char *sku;
-    uint32_t warehouse;
-    bool is_destination;
+    uint32_t to_warehouse;
     int64_t since_ms; /* the booking times of the transfer's rows; inclusive */
     int64_t until_ms; /* exclusive; 0 for no limit */
     /* From the transfer's record */
     int64_t closed_ms;
-    int64_t not_arrived; /* units of this source that are in transit or lost */
+    int64_t not_arrived; /* units that are in transit or lost */
     uint64_t log_index;  /* at which the record was read */
 
     bool counts_backward; /* from the record's state */
-    int64_t units;        /* the sum over all legs of a SKU was in transit; may be negative */
+    int64_t units;        /* in transit; negative if a receipt is dated before its shipment */
 };
 
 struct transit_history {
     struct cli *cli;
-    int64_t at_ms;    /* inclusive */
-    bool by_occurred; /* at_ms is a time of occurrence, and not a booking time */
+    int64_t at_ms;      /* inclusive */
+    bool by_occurred;   /* at_ms is a time of occurrence, and not a booking time */
+    int64_t cut_off_ms; /* as in GetReportRequest */
     const char *sku_prefix;
 
     /* The rest starts at zero. */
-    struct buffer legs; /* for each SKU of each transfer: its sources, then its destination */
-    char *message;      /* of the call that failed */
-    int64_t purged_ms;  /* rows up to this booking time may be missing; inclusive */
+    struct buffer lines;
+    struct id_table ends; /* the sources and destinations of the lines (files/stock_keys.h) */
+    char *message;        /* of the call that failed */
+    int64_t purged_ms;    /* rows up to this booking time may be missing; inclusive */
 };
 
-/* Adds the legs of the transfer's SKUs that begin with sku_prefix. `log_index` is that of the
- * reply that contained the transfer. */
+/* Adds the transfer's SKUs that begin with sku_prefix. `log_index` is that of the reply that
+ * contained the transfer. */
 void transit_history_add(struct transit_history *history, const hf_v1_transfer_on_its_way *transfer,
                          uint64_t log_index);
-/* Sets `units` of all legs. Returns HF_OK, or the verdict of a failed call, which the caller
+/* Sets `units` of all lines. Returns HF_OK, or the verdict of a failed call, which the caller
  * must report. */
 hf_verdict transit_history_read(struct transit_history *history);
-struct transit_leg *transit_history_legs(const struct transit_history *history, size_t *count);
+struct transit_line *transit_history_lines(const struct transit_history *history, size_t *count);
 void transit_history_free(struct transit_history *history);
 
 #endif
