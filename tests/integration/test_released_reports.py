@@ -85,7 +85,8 @@ class Figures(FeedCase):
         """New columns do not count."""
         for name, rows in old.items():
             self.assertGreater(len(rows), 0, name)
-            kept = [{column: row[column] for column in rows[0]} for row in new[name]]
+            columns = set().union(*rows)
+            kept = [{column: row[column] for column in columns & set(row)} for row in new[name]]
             self.assertEqual(kept, rows, name)
 
     def test_the_figures_stay_the_same(self) -> None:
