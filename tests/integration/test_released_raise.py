@@ -50,7 +50,12 @@ class Case(harness.TestCase):
         self.assertEqual(run.returncode, 0, run)
 
     def raise_version(self):
-        wait_until(lambda: holdfast("cluster", "upgrade", "--to", 8, endpoints=self.cluster.endpoints).returncode == 0, "the raise", 60, 0.1)
+        wait_until(
+            lambda: holdfast("cluster", "upgrade", "--to", 8, endpoints=self.cluster.endpoints).returncode == 0,
+            "the raise",
+            60,
+            0.1,
+        )
 
 
 class Counters(Case):
@@ -78,13 +83,25 @@ class Counters(Case):
         shop.create_retired(f"{name}-synced")
         self.assertEqual(call("SetStock", sku=f"{name}-synced", on_hand=10).stock.retired, is_raised)
         shop.create_retired(f"{name}-moved")
-        self.assertEqual(call("AdjustStock", sku=f"{name}-moved", warehouse=2, change=1, reason="R", force=True).stock.retired, is_raised)
+        self.assertEqual(
+            call("AdjustStock", sku=f"{name}-moved", warehouse=2, change=1, reason="R", force=True).stock.retired,
+            is_raised,
+        )
         shop.deliver(f"{name}-po")
         shop.deliver(f"{name}-po", reuse_id=True)
-        call("ShipTransfer", refusal(pb.ALREADY_EXISTS), transfer_id=f"{name}-po", lines=[line("X", 1)], to_warehouse=1, from_outside=True)
+        call(
+            "ShipTransfer",
+            refusal(pb.ALREADY_EXISTS),
+            transfer_id=f"{name}-po",
+            lines=[line("X", 1)],
+            to_warehouse=1,
+            from_outside=True,
+        )
         call("PutLot", sku=f"{name}-milk", lot="AB-123")
         call("BlockLot", sku=f"{name}-milk", lot="AB-123")
-        call("SetStock", refusal(pb.LOT_CONFLICT), sku=f"{name}-milk", on_hand=1, lots=[{"lot": "AB123", "quantity": 1}])
+        call(
+            "SetStock", refusal(pb.LOT_CONFLICT), sku=f"{name}-milk", on_hand=1, lots=[{"lot": "AB123", "quantity": 1}]
+        )
 
     def test_each_rule_is_counted_until_the_raise_and_applies_after_it(self):
         self.provoke_each_rule("before", is_raised=False)
@@ -93,7 +110,9 @@ class Counters(Case):
         logged = self.node.log_events("ambiguous command")
         subjects = ("before", "before-synced", "before-moved", "before-po", "before-milk")
         self.assertEqual([(each["rule"], each["subject"]) for each in logged], list(zip(RULES, subjects, strict=True)))
-        self.assertEqual([logged[0][key] for key in ("command", "actor", "request_id")], ["cancel", "webhook", "before-cancel"])
+        self.assertEqual(
+            [logged[0][key] for key in ("command", "actor", "request_id")], ["cancel", "webhook", "before-cancel"]
+        )
         self.raise_version()
         self.provoke_each_rule("after", is_raised=True)
         self.assertEqual(self.counted(), dict.fromkeys(RULES, 1))
@@ -117,8 +136,13 @@ class Counters(Case):
             skus = [f"{is_atomic}-{number}" for number in range(3)]
             for sku in skus:
                 self.shop.create_retired(sku)
-            sets = [{"sku": sku, "on_hand": 1, "reactivate": sku != skus[1], "request_id": "" if is_atomic else sku} for sku in skus]
-            batch = pb.ExecuteRequest(commands=[{"set_stock": each} for each in sets], atomic=is_atomic, request_id="r" if is_atomic else "")
+            sets = [
+                {"sku": sku, "on_hand": 1, "reactivate": sku != skus[1], "request_id": "" if is_atomic else sku}
+                for sku in skus
+            ]
+            batch = pb.ExecuteRequest(
+                commands=[{"set_stock": each} for each in sets], atomic=is_atomic, request_id="r" if is_atomic else ""
+            )
             self.assertEqual([result.revived for result in self.shop.client.call("Execute", batch).results], 3 * [True])
         self.assertEqual([each["subject"] for each in self.node.log_events("ambiguous command")], ["False-1", "True-1"])
 
@@ -189,7 +213,9 @@ class FromPreviousRelease(Case):
 
         def wait_for_rounds():
             goal = max(rounds.values()) + 5
-            wait_until(lambda: min(rounds.values()) >= goal or any(each.done() for each in traders), "the shops to trade", 60)
+            wait_until(
+                lambda: min(rounds.values()) >= goal or any(each.done() for each in traders), "the shops to trade", 60
+            )
 
         with concurrent.futures.ThreadPoolExecutor(len(rounds)) as pool:
             traders = [pool.submit(trade, sku, Shop(self, self.addresses)) for sku in rounds]

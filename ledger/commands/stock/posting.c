@@ -151,8 +151,9 @@ static inline void update_alerts(struct ledger *ledger, const struct posting *ca
         return;
     }
     if (slot->needs_retire_row) {
-        write_alert(ledger, &(struct posting){.stock = slot, .command = cause->command},
-                    HISTORY_RETIRE);
+        const struct posting retirement = {
+            .stock = slot, .op = HISTORY_RETIRE, .command = cause->command};
+        write_alert(ledger, &retirement, HISTORY_RETIRE);
         slot->needs_retire_row = false;
     }
     if (slot->unusual_change != 0) {
