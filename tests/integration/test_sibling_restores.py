@@ -317,12 +317,6 @@ class Siblings(SiblingCase):
         for node in self.nodes:
             self.assertEqual(self.start_and_decide([node]), [node])
 
-    def test_a_node_yields_to_the_previous_release(self):
-        first, second, _ = self.nodes
-        self.restore_on([first, second])
-        first.program = released.holdfastd()
-        self.assertEqual([self.start_and_decide([node]) for node in (first, second)], [[first], []])
-
     def test_the_manuals_restore_with_two_machines_gone(self):
         """One machine refuses connections, and the other does not answer. Both return with their data."""
         first, *others = self.nodes
@@ -336,6 +330,15 @@ class Siblings(SiblingCase):
             node.data = node.data.with_name(f"{node.data.name}-lost")
             node.start()
         self.wait_fenced(others)
+
+
+class SiblingsBeforeTheRaise(SiblingCase):
+    def test_a_node_yields_to_the_previous_release(self):
+        self.lose(self.open_cluster(3, ledger_version=released.LEDGER_VERSION))
+        first, second, _ = self.nodes
+        self.restore_on([first, second])
+        first.program = released.holdfastd()
+        self.assertEqual([self.start_and_decide([node]) for node in (first, second)], [[first], []])
 
 
 class SiblingsWithTlsAndAccess(IdentityCase, SiblingCase):
