@@ -128,7 +128,7 @@ MAY_GROW = {
     "hf_v1_command_result", "hf_v1_history_row", "hf_v1_waiting_adjustment", "hf_v1_transfer_on_its_way", "hf_log",
     "hf_v1_get_report_response", "hf_v1_report_row", "hf_v1_reorder_advice", "hf_v1_stock", "hf_v1_order", "hf_v1_warehouse", "hf_v1_grant",
     "hf_v1_order_line", "hf_v1_transfer_progress", "hf_v1_counted_line", "hf_v1_check_stock_response",
-    "hf_v1_get_availability_response", "hf_v1_count",
+    "hf_v1_get_availability_response", "hf_v1_count", "hf_v1_movement_summary",
 }  # fmt: skip
 # The name of a function pointer, or of any other member.
 MEMBER = re.compile(r"\(\*(\w+)\)\([^;]*;|(\w+)(?:\[[^]]*\])*;")
