@@ -1,6 +1,7 @@
 /*
  * reports.c - reports equal the figures calculated from the story, however late the ledger learned
- * what happened. All reports of the story are true, and nothing waits for approval.
+ * what happened. All reports of the story are true, and nothing waits for approval. With a cut-off,
+ * a period's movements never change once it has passed.
  */
 #include <math.h>
 #include <stdlib.h>
@@ -9,6 +10,9 @@
 #include "ledger/movement_report.h"
 
 enum { PURPOSE_REPORTS = 1700, PERIODS = 3 };
+constexpr int CLOSED_PERIODS = 4;
+constexpr int64_t CLOSED_PERIOD_MS = 7 * MINUTE_MS;
+constexpr int64_t SHORT_CUT_OFF_MS = MINUTE_MS;
 
 /* What happened to a shelf at one time. */
 struct event {
@@ -31,6 +35,8 @@ struct diary {
     bool has_been_short[MAX_SHELVES];
     int64_t blocked[MAX_SHELVES];
     bool is_past_block_inexact[MAX_SHELVES];
+    struct movement_report filed[CLOSED_PERIODS];
+    int filed_count;
 };
 
 static void add_event(struct shop *shop, const struct shelf *shelf, struct event event)
@@ -82,6 +88,64 @@ static bool hides_marks(const struct stock_record *stock)
     return hides;
 }
 
+static struct movement_report run_movements(struct shop *shop, struct report_request request)
+{
+    struct movement_report report;
+    struct error error;
+    request.kind = REPORT_MOVEMENTS;
+    request.totals_only = true;
+    request.now_ms = shop->now_ms;
+    if (!ledger_report_movements(shop->ledger, &request, NULL, &report, &error)) {
+        story_fail(shop->story, "the movement report failed: %s", error.text);
+    }
+    return report;
+}
+
+/* ---- closed periods ---- */
+
+static struct report_request closed_period(int number)
+{
+    int64_t since_ms = START_MS + SECOND_MS + number * CLOSED_PERIOD_MS;
+    return (struct report_request){.by_occurred = true,
+                                   .cut_off_ms = SHORT_CUT_OFF_MS,
+                                   .since_ms = since_ms,
+                                   .until_ms = since_ms + CLOSED_PERIOD_MS};
+}
+
+/* Files each period as soon as its cut-off has passed. */
+static void file_periods(struct shop *shop)
+{
+    struct diary *diary = shop->hooks.context;
+    while (diary->filed_count < CLOSED_PERIODS &&
+           closed_period(diary->filed_count).until_ms + SHORT_CUT_OFF_MS <=
+               ledger_time_ms(shop->ledger)) {
+        diary->filed[diary->filed_count] = run_movements(shop, closed_period(diary->filed_count));
+        diary->filed_count++;
+    }
+}
+
+/* No report that arrived after a period was filed has changed it. */
+static void compare_filed_periods(struct shop *shop)
+{
+    struct diary *diary = shop->hooks.context;
+    for (int i = 0; i < diary->filed_count; i++) {
+        struct movement_report again = run_movements(shop, closed_period(i));
+        const struct movement_summary *filed = &diary->filed[i].totals;
+        /* The figures precede the list of reasons. */
+        if (memcmp(filed, &again.totals, offsetof(struct movement_summary, reasons)) != 0 ||
+            filed->provisional_levels != 0) {
+            story_fail(shop->story,
+                       "closed period %d has changed: it closed at %" PRId64
+                       ", and now at %" PRId64,
+                       i, filed->closing, again.totals.closing);
+        }
+        movement_report_free(&again);
+        movement_report_free(&diary->filed[i]);
+    }
+}
+
+/* ---- the story's figures ---- */
+
 /* The history shows neither hidden marks, nor an observation that changed nothing, nor the units
  * that one stated as marked or left out. If one of them mattered, a report can only estimate the
  * stock level's past quantities. Only the movement report reads shortfalls. */
@@ -89,6 +153,7 @@ static void after_command(struct shop *shop, const struct request *request, cons
 {
     struct diary *diary = shop->hooks.context;
     const struct ledger_command *command = &request->command;
+    file_periods(shop);
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         size_t at = shelf_index(shop, shelf);
         const struct stock_record stock = shop_stock_level(shop, shelf);
@@ -168,19 +233,6 @@ static void expect(struct shop *shop, const struct report_request *request, cons
                    (request->since_ms - START_MS) / SECOND_MS,
                    (request->until_ms - START_MS) / SECOND_MS, reported, calculated);
     }
-}
-
-static struct movement_report run_movements(struct shop *shop, struct report_request request)
-{
-    struct movement_report report;
-    struct error error;
-    request.kind = REPORT_MOVEMENTS;
-    request.totals_only = true;
-    request.now_ms = shop->now_ms;
-    if (!ledger_report_movements(shop->ledger, &request, NULL, &report, &error)) {
-        story_fail(shop->story, "the movement report failed: %s", error.text);
-    }
-    return report;
 }
 
 /* The closing quantity is always the next period's opening quantity, even if it is inexact. */
@@ -320,6 +372,7 @@ void check_reports(struct story *story)
     shop_run(shop);
     shop->now_ms = maximum(shop->now_ms, START_MS + 90 * MINUTE_MS); /* after every period */
     compare_reports(shop);
+    compare_filed_periods(shop);
     shop_close(shop);
     buffer_free(&diary.events);
 }
