@@ -17,8 +17,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "base/derived_id.h"
 #include "base/error.h"
-#include "base/hash.h"
 #include "base/limits.h"
 #include "batch_failure.h"
 #include "caller_cache.h"
@@ -174,12 +174,8 @@ static struct hash128 hash_lines(const hf_command *command, struct hash128 hash)
 {
     for (size_t i = 0; i < command->line_count; i++) {
         const hf_line *line = &command->lines[i];
-        char numbers[64];
-        int len = snprintf(numbers, sizeof numbers, "%u %lld", line->warehouse,
-                           (long long)line->quantity);
-        struct hash128 line_hash =
-            hash128_of_pair(bytes_of_string(line->sku), bytes_of(numbers, (size_t)len));
-        hash = hash128_add(hash, line_hash); /* independent of the order of the lines */
+        hash =
+            derived_id_add_line(hash, bytes_of_string(line->sku), line->warehouse, line->quantity);
     }
     return hash;
 }
@@ -189,8 +185,7 @@ static const char *derived_id(struct job *job, const hf_command *command, const 
 {
     struct hash128 hash = hash_lines(
         command, hash128_of_pair(bytes_of_string(seed), bytes_of_string(command->order_id)));
-    return job_text(job, "%s-%016llx%016llx", prefix, (unsigned long long)hash.high,
-                    (unsigned long long)hash.low);
+    return job_text(job, "%s-%s", prefix, derived_id_digits(hash).text);
 }
 
 void job_set_request_id(struct job *job, hf_command *command, const char *operation)

@@ -1,12 +1,11 @@
 /* delivery.c - see delivery.h. */
 #include "delivery.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
-#include "base/hash.h"
+#include "base/derived_id.h"
 #include "event_lines.h"
 
 struct delivery *delivery_new(struct broker_message *message, const struct event_rows *rows)
@@ -31,27 +30,27 @@ struct delivery *delivery_new(struct broker_message *message, const struct event
 static struct stage_id format_id(const char *prefix, struct hash128 hash)
 {
     struct stage_id id;
-    snprintf(id.text, sizeof id.text, "%s:%016" PRIx64 "%016" PRIx64, prefix, hash.high, hash.low);
+    snprintf(id.text, sizeof id.text, "%s%s", prefix, derived_id_digits(hash).text);
     return id;
 }
 
 struct stage_id delivery_stage_id(const struct delivery *delivery, enum delivery_stage stage)
 {
-    return format_id(stage == STAGE_ORDER_FOUND ? "waited" : "late",
+    return format_id(stage == STAGE_ORDER_FOUND ? DERIVED_ID_WAITED : DERIVED_ID_LATE,
                      hash128_of(bytes_of_string(delivery->event.request_id)));
 }
 
 struct stage_id delivery_wait_id(const struct delivery *delivery)
 {
-    return format_id("wait-end", hash128_of_pair(bytes_of_string(delivery->event.request_id),
-                                                 buffer_bytes(&delivery->message->position)));
+    return format_id("wait-end:", hash128_of_pair(bytes_of_string(delivery->event.request_id),
+                                                  buffer_bytes(&delivery->message->position)));
 }
 
 hf_request delivery_request(struct delivery *delivery)
 {
     hf_request request = delivery->event.request;
     bool is_hashed = bytes_begin_with(bytes_of_string(request.command.request_id),
-                                      BYTES_LITERAL(EVENT_HASHED_ID));
+                                      BYTES_LITERAL(DERIVED_ID_LONG_EVENT));
     if (delivery->stage != STAGE_FIRST) {
         delivery->stage_id = delivery_stage_id(delivery, delivery->stage);
         request.command.request_id = delivery->stage_id.text;

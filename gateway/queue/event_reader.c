@@ -17,7 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/hash.h"
+#include "base/derived_id.h"
 #include "base/limits.h"
 #include "event_json.h"
 #include "event_time.h"
@@ -497,19 +497,13 @@ static struct hash128 hash_lines(const struct event *event)
     struct hash128 hash = {0};
     for (size_t i = 0; i < event->request.command.line_count; i++) {
         const hf_line *line = &event->lines[i];
-        char numbers[64];
-        int len = snprintf(numbers, sizeof numbers, "%u %" PRId64, line->warehouse, line->quantity);
-        hash = hash128_add(
-            hash, hash128_of_pair(bytes_of_string(line->sku), bytes_of(numbers, (size_t)len)));
+        hash =
+            derived_id_add_line(hash, bytes_of_string(line->sku), line->warehouse, line->quantity);
     }
     for (size_t i = 0; i < event->request.lots_count; i++) {
         const hf_named_lot *named = &event->lots[i];
-        struct buffer units = {0};
-        buffer_printf(&units, "lot %u %" PRId64 " %s", named->warehouse, named->quantity,
-                      named->sku);
-        hash =
-            hash128_add(hash, hash128_of_pair(bytes_of_string(named->lot), buffer_bytes(&units)));
-        buffer_free(&units);
+        hash = derived_id_add_lot(hash, bytes_of_string(named->lot), bytes_of_string(named->sku),
+                                  named->warehouse, named->quantity);
     }
     return hash;
 }
@@ -524,8 +518,7 @@ static void set_request_id(struct event *event, const char *event_id, int64_t ti
     if (event->row->action->may_repeat && *event_id != '\0') {
         buffer_printf(&id, ":%s", event_id);
     } else if (event->row->action->may_repeat) {
-        struct hash128 lines = hash_lines(event);
-        buffer_printf(&id, ":%016" PRIx64 "%016" PRIx64, lines.high, lines.low);
+        buffer_printf(&id, ":%s", derived_id_digits(hash_lines(event)).text);
         if (time_ms != 0) {
             buffer_printf(&id, ":%" PRId64, time_ms);
         }
@@ -537,7 +530,7 @@ static void set_request_id(struct event *event, const char *event_id, int64_t ti
     if (id.len > LIMIT_ID_BYTES) {
         struct hash128 hash = hash128_of(buffer_bytes(&id));
         buffer_clear(&id);
-        buffer_printf(&id, EVENT_HASHED_ID "%016" PRIx64 "%016" PRIx64, hash.high, hash.low);
+        buffer_printf(&id, DERIVED_ID_LONG_EVENT "%s", derived_id_digits(hash).text);
     }
     buffer_append(&id, "", 1);
     event->request_id = (char *)id.data;

@@ -23,8 +23,6 @@ struct event_source {
     const char *fallback_sender;
 };
 
-#define EVENT_HASHED_ID "event:" /* the prefix of a request id that was too long */
-
 struct event {
     const struct event_rows *rows;
     const struct event_row *row; /* the configuration that maps this event to an action */

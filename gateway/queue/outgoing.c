@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "base/hash.h"
+#include "base/derived_id.h"
 #include "base/limits.h"
 
 /* ---- the envelope ---- */
@@ -145,7 +145,7 @@ static void set_result_id(struct outgoing *outgoing, const char *request_id,
         buffer_printf(&outgoing->id, "%s:%s", request_id, reason);
     } else { /* AMQP would cut off the reason */
         struct hash128 hash = hash128_of(bytes_of_string(request_id));
-        buffer_printf(&outgoing->id, "event:%016" PRIx64 "%016" PRIx64 ":%s", hash.high, hash.low,
+        buffer_printf(&outgoing->id, DERIVED_ID_LONG_EVENT "%s:%s", derived_id_digits(hash).text,
                       reason);
     }
     buffer_append(&outgoing->id, "", 1);

@@ -9,6 +9,7 @@
 
 #include <stdlib.h>
 
+#include "base/derived_id.h"
 #include "failure_log.h"
 #include "shop_values.h"
 
@@ -29,7 +30,8 @@ static const hf_result *send_part(struct job *job, hf_command_kind kind, const c
     request.command.order_id = order_id;
     request.command.lines = part.items;
     request.command.line_count = part.count;
-    job_set_part_request_id(job, &request.command, kind == HF_RELEASE ? "reback-held" : "reback");
+    job_set_part_request_id(job, &request.command,
+                            kind == HF_RELEASE ? "reback-held" : DERIVED_ID_REBACK_OPERATION);
     const hf_results *results = job_execute(job, &request);
     return results != NULL ? &results->items[0] : NULL;
 }

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/hash.h"
+#include "base/derived_id.h"
 #include "batch_failure.h"
 #include "shop_values.h"
 #include "stock_service.h"
@@ -133,8 +133,7 @@ static hf_request return_request(struct rollback *rollback, const hf_line *line)
     request.command.lines = line;
     request.command.line_count = 1;
     request.command.request_id =
-        job_text(rollback->job, "rollback-%016llx%016llx", (unsigned long long)hash.high,
-                 (unsigned long long)hash.low);
+        job_text(rollback->job, DERIVED_ID_ROLLBACK "%s", derived_id_digits(hash).text);
     /* A node keeps this id for only a day if it is undated, as suits an id from content. */
     request.command.requested_at_ms = rollback->key != NULL ? 0 : HF_UNDATED;
     return request;
