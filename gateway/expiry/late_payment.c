@@ -170,6 +170,22 @@ hf_verdict late_payment_was_reacquired(hf_client *client, const hf_call_options 
                     is_reacquired);
 }
 
+hf_verdict late_payment_may_be_reacquired(hf_client *client, const hf_call_options *options,
+                                          const hf_order *order, bool *may_be)
+{
+    hf_verdict verdict = late_payment_was_reacquired(client, options, order, may_be);
+    if (verdict != HF_OK || *may_be) {
+        return verdict;
+    }
+    /* This read comes second, so that it also sees a purge during the search. */
+    const hf_history_filter filter = since_confirmation(order);
+    hf_history *page;
+    verdict = hf_find_history(client, &filter, 1, nullptr, options, &page);
+    *may_be = page->incomplete_until_ms != 0;
+    hf_free(page);
+    return verdict;
+}
+
 hf_verdict late_payment_was_sold(hf_client *client, const hf_call_options *options,
                                  const hf_order *order, bool *is_sold)
 {

@@ -55,6 +55,10 @@ hf_verdict late_payment_was_sold_late(hf_client *client, const hf_call_options *
 hf_verdict late_payment_was_reacquired(hf_client *client, const hf_call_options *options,
                                        const hf_order *order, bool *is_reacquired);
 
+/* Like late_payment_was_reacquired, but also sets *may_be if that part of the history is purged. */
+hf_verdict late_payment_may_be_reacquired(hf_client *client, const hf_call_options *options,
+                                          const hf_order *order, bool *may_be);
+
 /* Sets *is_sold if units of a reacquired order were deducted afterwards. Returns the verdict of the
  * read that this needs. */
 hf_verdict late_payment_was_sold(hf_client *client, const hf_call_options *options,

@@ -9,7 +9,7 @@
 #include "failure_log.h"
 #include "operation_log.h"
 #include "order_repeats.h"
-#include "partly_shipped.h"
+#include "refused_cancel.h"
 
 /* A longer time between two runs is an outage, in which the missing event could not arrive. */
 #define MAX_CLOCK_STEP_MS 1000
@@ -284,18 +284,30 @@ static void forget_refused_lines(struct executor *executor, size_t at)
     }
 }
 
-/* Replaces the refusal with the result of the release. Returns false if it was interrupted. */
-static bool release_rest(struct executor *executor, const struct event *event, hf_result *result)
+static bool handle_refused_cancel(struct executor *executor, size_t at, const hf_result *refusal)
 {
-    hf_verdict verdict;
-    while ((verdict = partly_shipped_release(executor->worker->client, &executor_call_options,
-                                             event->row->name, &event->request)) < 0) {
-        if (!executor_may_retry(executor, "cannot release the rest of an order")) {
-            return false;
+    const struct event *event = &executor->batch[at]->event;
+    const struct refused_cancel cancel = {.client = executor->worker->client,
+                                          .options = &executor_call_options,
+                                          .cause = event->row->name,
+                                          .request = &event->request,
+                                          .order_state = refusal->order_state};
+    bool is_done = false;
+    bool ok = executor->keep_alive(executor->context);
+    while (ok && !is_done) {
+        hf_result *reply;
+        const hf_result result = refused_cancel_complete(&cancel, &reply);
+        is_done = result.verdict > 0;
+        if (is_done) { /* a failure is not final, because the units can come back */
+            finish(executor, take(executor, at),
+                   (struct event_outcome){.result = result,
+                                          .is_provisional = result.verdict != HF_OK});
+        } else {
+            ok = executor_may_retry(executor, result.message);
         }
+        hf_free(reply);
     }
-    *result = (hf_result){.verdict = verdict, .message = hf_verdict_text(verdict)};
-    return true;
+    return ok;
 }
 
 static bool handle_result(struct executor *executor, size_t at, hf_result result,
@@ -311,9 +323,8 @@ static bool handle_result(struct executor *executor, size_t at, hf_result result
     } else if (creates_order(delivery)) {
         forget_refused_lines(executor, at);
     }
-    if (partly_shipped_is_refusal(&event->request.command, &result) &&
-        !release_rest(executor, event, &result)) {
-        return false;
+    if (cancel_is_refused(&event->request.command, &result)) {
+        return handle_refused_cancel(executor, at, &result);
     }
     if (!resolve_repeat(executor, &event->request.command, &result)) {
         return false;

@@ -3,8 +3,8 @@
  * them with --sell-holds. Reback puts goods back in stock.
  */
 #include "failure_log.h"
-#include "partly_shipped.h"
 #include "proto/goods_service.pb-c.h"
+#include "refused_cancel.h"
 #include "services.h"
 #include "shop_orders.h"
 #include "shop_reback.h"
@@ -70,18 +70,25 @@ static void cancel(struct job *job)
     if (results == NULL) {
         return;
     }
-    if (!partly_shipped_is_refusal(&request.command, &results->items[0])) {
-        failure_log(job_method_name(job), &request.command, &results->items[0]);
-        shop_reply_done(job, results);
-        return;
+    hf_result result = results->items[0];
+    hf_result *reply = nullptr;
+    if (cancel_is_refused(&request.command, &result)) {
+        const struct refused_cancel refused = {.client = job_client(job),
+                                               .options = job_options(job),
+                                               .cause = job_method_name(job),
+                                               .request = &request,
+                                               .order_state = result.order_state,
+                                               .restocks_shipped = true};
+        result = refused_cancel_complete(&refused, &reply);
+        job_log_warnings(job, &(hf_results){.count = 1, .items = &result});
     }
-    hf_verdict verdict =
-        partly_shipped_release(job_client(job), job_options(job), job_method_name(job), &request);
-    if (verdict == HF_OK) {
+    failure_log(job_method_name(job), &request.command, &result);
+    if (result.verdict == HF_OK) {
         job_reply_empty(job);
     } else {
-        job_refuse(job, verdict, hf_verdict_text(verdict));
+        job_refuse_result(job, &result);
     }
+    hf_free(reply);
 }
 
 static void reback_goods(struct job *job, const hf_results *)

@@ -25,21 +25,25 @@ from shops import CHECKED, ON_TIME, PAYMENT_CALLS, TTL_S, Shop, new_order, outag
 from cluster import adjust_stock, history_of, reserve
 
 ON_HAND, UNITS = 10, 2
-STOCK = {"held": (ON_HAND, UNITS), "paid": (ON_HAND, UNITS), "sold": (ON_HAND - UNITS, 0)}  # otherwise untouched
+# A paid order that is deducted has shipped. In the other states, the stock is untouched.
+STOCK = dict.fromkeys(("held", "paid"), (ON_HAND, UNITS)) | dict.fromkeys(("sold", "shipped"), (ON_HAND - UNITS, 0))
 
 # What a step means: the states in which it succeeds, and the state afterwards. In all others it fails.
 RELEASE = {"held": "released", "paid": "released", "released": "released"}
 CLOSE = {"new": "closed", "closed": "closed"}
+SOLD = {"sold": "sold", "shipped": "shipped"}
+CANCEL = RELEASE | CLOSE | {"sold": "returned", "returned": "returned"}
 MEANINGS = {
     "hold": {"new": "held", "held": "held", "paid": "paid"},
-    "hold until sold": {"new": "held", "held": "held", "paid": "paid", "sold": "sold"},
+    "hold until sold": {"new": "held", "held": "held", "paid": "paid"} | SOLD,
     "sell": {"new": "sold", "sold": "sold"},
-    "confirm": {"held": "paid", "paid": "paid", "sold": "sold"},
-    "deduct": {"held": "sold", "paid": "sold", "sold": "sold"},
+    "confirm": {"held": "paid", "paid": "paid"} | SOLD,
+    "deduct": {"held": "sold", "paid": "shipped"} | SOLD,
     "release line": RELEASE,
     "release": RELEASE | CLOSE,
     "time out": CLOSE | {"held": "released", "released": "released"},
-    "cancel": RELEASE | CLOSE | {"sold": "returned", "returned": "returned"},
+    "cancel": CANCEL,
+    "undo": CANCEL | {"shipped": "returned"},
 }
 NEED_THE_ORDER = ("confirm", "deduct", "release line")
 
@@ -157,13 +161,13 @@ class Interleavings(harness.TestCase):
         for _ in range(count):
             sequences.append(chance.choices(steps, k=6))
             sequences[-1].insert(chance.randrange(4), place)
-        rivals = [step for step in others if step.meaning not in ("confirm", "cancel", "sell")]
+        rivals = [step for step in others if step.meaning not in ("confirm", "cancel", "undo", "sell")]
         races = [chance.choices(rivals, k=4) for _ in range(count)]
         with ThreadPoolExecutor(32) as pool:
             ends = set(pool.map(lambda sequence: play(shop, sequence), sequences))
             list(pool.map(lambda racing: race(shop, place, racing), races))
         self.assertLessEqual({"sold", "returned"}, ends)
-        self.assertLessEqual(ends, {"sold", "returned", "released", "closed"})
+        self.assertLessEqual(ends, {"sold", "shipped", "returned", "released", "closed"})
 
     def test_product_service(self):
         base = "/api/v1/inventory"
@@ -195,12 +199,12 @@ class Interleavings(harness.TestCase):
         )
 
     def test_goods_service(self):
-        self.check(Step("sell", "/Inventory/Sell", "goods"), Step("cancel", "/Inventory/Reback", "goods"), *ENDINGS)
+        self.check(Step("sell", "/Inventory/Sell", "goods"), Step("undo", "/Inventory/Reback", "goods"), *ENDINGS)
 
     def test_goods_service_with_holds(self):
         self.check(
             Step("hold until sold", "/Inventory/Sell", "goods"),
-            Step("cancel", "/Inventory/Reback", "goods"),
+            Step("undo", "/Inventory/Reback", "goods"),
             *FOR_HOLDS,
             options=("--sell-holds", "on"),
         )
@@ -256,9 +260,15 @@ class LateOrder:
                 if step == "cancel by event":
                     self.shop.publish("OrderCanceled", order_id=self.id)
                 else:
-                    self.shop.ledger.Cancel(ledger_pb2.CancelRequest(order_id=self.id, request_id=self.id))
+                    self.cancel_by_call()
             else:
                 self.shop.publish(step, order_id=self.id)
+
+    def cancel_by_call(self):
+        ledger = self.shop.ledger
+        result = ledger.Cancel(ledger_pb2.CancelRequest(order_id=self.id, request_id=self.id))
+        if result.verdict == ledger_pb2.ORDER_CONFLICT:  # this shop has shipped nothing
+            ledger.ReturnOrder(ledger_pb2.ReturnOrderRequest(order_id=self.id, all=True, request_id=new_order()))
 
     def check(self, reported, reported_as_sold, had_no_gateway):
         """Returns how the order has ended."""

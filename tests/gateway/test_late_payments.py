@@ -126,7 +126,7 @@ class Outages(ShopCase):
         shop.wait_for_metric(CANCELLED_SALES, 1)
         self.assertEqual(shop.stock(self.product), (0, 0))
         with outage("down", shop.gateway):
-            self.cancel(order)
+            shop.ledger.ReturnOrder(ledger_pb2.ReturnOrderRequest(order_id=order, all=True, request_id=order))
         shop.wait_for_metric(PENDING, 0)
         self.assertEqual(shop.metric(CANCELLED_SALES), 0)
 

@@ -40,7 +40,7 @@ class Version7(harness.TestCase):
         for order, first in zip(orders, ways, strict=True):
             for way in (first, *ways):
                 self.assertEqual((way(order), order.taken()), (True, [(2, 0)]))
-            self.assertEqual(len(order.logged(CANCELLED)), 1)
+            self.assertEqual(len(order.logged(CANCELLED)), 1 + len(ways))
         self.let_three_days_pass()
         for order, way in zip(orders, ways, strict=True):
             self.assertEqual((way(order), order.taken()), (True, [(2, 0)]))
@@ -54,18 +54,6 @@ class Version7(harness.TestCase):
             order.publish(name)
         self.shop.gateway.start()
         self.assertEqual((self.shop.results(order.id, 4)[2:], order.taken()), (["StockReleased"] * 2, [(2, 0)]))
-
-    def test_a_cancellation_after_a_release_of_the_rest_restocks_nothing(self):
-        order = self.partly_shipped()
-        order.event("inventory_release", [(order.products[0], 3)])
-        self.assertEqual((order.event("OrderCanceled"), order.taken()), ("StockReleased", [(2, 0)]))
-
-    def test_an_order_that_has_shipped_without_a_removed_unit_is_still_restocked(self):
-        order = Order(self.shop, 5)
-        order.event("PaidOrder", order.all)
-        order.event("inventory_release", [(order.products[0], 3)])
-        order.event("Parcel", [(order.products[0], 2)])
-        self.assertEqual((order.event("OrderCanceled"), order.taken()), ("StockReleased", [(0, 0)]))
 
     def test_only_ids_from_content_end_after_a_day(self):
         ways = {  # and how many units each has restocked after three days
