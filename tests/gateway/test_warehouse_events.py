@@ -10,6 +10,7 @@ import harness
 import rocketmq_stand_in
 from harness import instant, wait_until
 from holdfast.v1 import ledger_pb2
+from test_access import ask_http
 
 from cluster import get_stock, set_stock
 
@@ -98,6 +99,30 @@ class WarehouseEvents(gateways.TestCase):
                 broker.put(TOPIC, {"event": "TillSale", "order_id": f"{self.order}-{number}", "items": lines})
         wait_until(lambda: len(self.published("holdfast-answers")) == expected, f"no results: {self.gateway.log_path}")
         self.expect(on_hand=1)
+
+    def test_nothing_puts_a_retired_sku_on_sale(self) -> None:
+        self.ledger.SetStock(set_stock(self.sku, 10))
+        self.ledger.RetireSku(ledger_pb2.RetireSkuRequest(sku=self.sku, request_id=self.order))
+        body = json.dumps({"goodsId": self.sku, "num": 8}).encode()
+        self.assertEqual(ask_http(self.gateway.address, "/Inventory/SetInv", None, body)[0], 200)
+        self.expect(on_hand=8, available=0, retired=True)
+        self.send("Level", "StockSet", warehouse=2, quantity=5, as_of=instant())
+        self.send("TillSale", "StockDeducted", warehouse=3, quantity=1)
+        self.send("Moved", "StockAdjusted", warehouse=3, quantity=6, event_id="1")
+        for warehouse in (2, 3):
+            stock = self.ledger.GetStock(get_stock(self.sku, warehouse)).stock
+            self.assertEqual((stock.on_hand, stock.available, stock.retired), (5, 0, True))
+
+    def test_a_recalled_lot_does_not_return_in_another_spelling(self) -> None:
+        self.ledger.SetStock(set_stock(self.sku, 0))
+        self.send("LotReceived", "StockAdjusted", quantity=2, batch="AB-123", event_id="1")
+        self.ledger.BlockLot(ledger_pb2.BlockLotRequest(sku=self.sku, lot="AB-123", request_id=self.order))
+        received = self.send("LotReceived", "StockAdjustFailed", quantity=3, batch="AB123", event_id="2")
+        fed = self.send(
+            "LotLevel", "StockSetFailed", batches=[{"batch": "AB123", "quantity": 3}], quantity=3, as_of=instant()
+        )
+        self.assertEqual([received["reason"], fed["reason"]], ["LOT_CONFLICT"] * 2)
+        self.expect(on_hand=2, available=0)
 
     def test_a_forced_sale_is_recorded_and_published_as_forced(self) -> None:
         self.ledger.SetStock(set_stock(self.sku, 1))
