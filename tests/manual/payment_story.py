@@ -196,11 +196,9 @@ class Story:
         if order := self.pick([order for order in self.events if self.shop.status(order) == REVIEW]):
             self.end_review(order)
 
-    def is_kept_as_partly_shipped(self, order):
-        """In a shop that deducts at payment, the ledger cannot tell staff's partial sale from a shipment."""
-        held = self.in_ledger(order)
-        is_rest_released = held.HasField("confirmed_at") and any(each.released for each in held.lines)
-        return not self.shop.deducts_at_dispatch and is_rest_released
+    def is_kept_as_shipped(self, order):
+        """In a shop that deducts at payment, the ledger takes the sale of an order that staff confirmed for a shipment."""
+        return not self.shop.deducts_at_dispatch and self.in_ledger(order).HasField("confirmed_at")
 
     def end_review(self, order):
         """Staff follow "End a review" in the guide. Returns the status that the order should then have."""
@@ -214,7 +212,7 @@ class Story:
         if not self.sent[order]:
             self.seen["review: cancel"] += 1
             self.shop.cancel(order)
-            if self.shop.status(order) == REVIEW and self.is_kept_as_partly_shipped(order):
+            if self.shop.status(order) == REVIEW and self.is_kept_as_shipped(order):
                 # Its units have not left, so staff return them.
                 assert self.send("ReturnOrder", order_id=order, all=True).verdict == pb.OK
                 self.shop.cancel(order)
@@ -395,7 +393,7 @@ class Story:
             if status != SHIPPED:
                 self.send("Release", order_id=order)  # staff may have confirmed it and sold a part
                 result = self.send("Cancel", order_id=order)
-                if result.verdict == pb.ORDER_CONFLICT and self.is_kept_as_partly_shipped(order):
+                if result.verdict == pb.ORDER_CONFLICT and self.is_kept_as_shipped(order):
                     self.seen["returned after a partial sale"] += 1
                     result = self.send("ReturnOrder", order_id=order, all=True)
                 assert result.verdict == pb.OK, (order, result)

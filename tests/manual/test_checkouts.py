@@ -319,6 +319,13 @@ class AtPayment(BothCheckouts, harness.TestCase):
         self.ledger.return_order_all(order_id="mugs").raise_for_verdict()
         self.assertEqual((self.shop.cancel("mugs"), self.available("MUG")), ("closed", 5))
 
+    def test_cancelling_keeps_an_order_that_staff_have_shipped_in_full(self):
+        self.stock(MUG=5)
+        self.shop.begin_checkout("mugs", {"MUG": 5})
+        self.ledger.confirm(order_id="mugs").raise_for_verdict()
+        self.ledger.deduct_all(order_id="mugs").raise_for_verdict()
+        self.assertEqual((self.shop.cancel("mugs"), self.available("MUG")), ("review", 0))
+
     def test_cancelling_restocks_a_missing_unit(self):
         self.stock(MUG=1)
         self.buy("missing", {"MUG": 1})

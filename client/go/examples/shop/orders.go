@@ -45,7 +45,7 @@ type order struct {
 
 	Dropped            map[string]int64 // by SKU, the units of Lines that will not ship
 	DifferenceRefunded bool
-	PartlyShipped      bool // staff have shipped a part in the console, so the ledger refused the Cancel
+	PartlyShipped      bool // staff have confirmed the order and units are sold, so the ledger refused the Cancel
 }
 
 // checkOut stores the cart as an order, and holds its units. A double click finds the stored order.

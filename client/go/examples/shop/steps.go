@@ -154,7 +154,7 @@ func (s *shop) restock(ctx context.Context, o *order) (status, error) {
 	return statusWithoutStock(o), err
 }
 
-// releaseRest leaves a partly shipped order to a person, unless its units have come back.
+// releaseRest leaves an order that may have shipped to a person, unless its units have come back.
 func (s *shop) releaseRest(ctx context.Context, o *order) (status, error) {
 	result, err := s.ledger.ReleaseAll(ctx, &pb.ReleaseRequest{OrderId: o.ID})
 	if err != nil {
@@ -163,7 +163,7 @@ func (s *shop) releaseRest(ctx context.Context, o *order) (status, error) {
 	if result.OrderState == pb.Order_RETURNED {
 		return statusWithoutStock(o), nil
 	}
-	o.Problem = "staff have shipped a part of the order, and the rest was released"
+	o.Problem = "staff have confirmed the order, so its sold units may have shipped; return them if they have not"
 	return inReview, nil
 }
 

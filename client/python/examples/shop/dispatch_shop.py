@@ -37,8 +37,10 @@ class DispatchShop(Shop):
 
     def restock(self, order: Order) -> str:
         result = self.ledger.release_all(order_id=order.id)  # first, so that no part can ship after the check
-        if result.order_state not in ENDED and self.deduct_reasons(order) != {"SHOP_DISPATCH"}:
-            return "review"  # staff have shipped some units
+        if result.order_state not in ENDED:
+            if self.deduct_reasons(order) != {"SHOP_DISPATCH"}:
+                return "review"  # staff have shipped some units
+            self.ledger.return_order_all(order_id=order.id)  # if this is refused, so is the Cancel
         return super().restock(order)
 
     def mark_shipped(self, order_id: str) -> str:

@@ -166,7 +166,7 @@ class Shop:
 
     def restock(self, order: Order) -> str:
         result = self.ledger.cancel(order_id=order.id)
-        if result.verdict == Verdict.ORDER_CONFLICT:  # staff have shipped a part
+        if result.verdict == Verdict.ORDER_CONFLICT:  # staff have confirmed it, so its sold units may have shipped
             self.ledger.release_all(order_id=order.id, reason="PARTLY_SHIPPED")
             return "review"
         result.raise_for_verdict()
