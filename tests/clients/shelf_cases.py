@@ -1,6 +1,7 @@
-"""The methods, fields and events of ledger versions 4 and 5, used through a driver on a real node. The packages have no code for any of them.
+"""The methods, fields and events of ledger version 4 and later, used through a driver on a real node.
 
-Every command is sent twice under one request id, as after a crash, and must take effect once.
+The packages have no code for any of them. Every command is sent twice under one request id, as after a crash, and must
+take effect once.
 """
 
 import datetime
@@ -173,6 +174,41 @@ class Shelf:
         self.send("SetPolicy", sku="MILK", lotsRequired=False)  # false is stated, and not omitted
         self.send("DeductNow", orderId="rest", lines=lines("MILK", 9))
 
+    def shipped_order(self):
+        self.send("SetStock", sku="GONE", onHand="5")
+        self.send("Reserve", orderId="gone", lines=lines("GONE", 5), confirm=True)
+        self.send("Deduct", orderId="gone", lines=lines("GONE", 5))
+        self.test.assertEqual(self.send("Cancel", "ORDER_CONFLICT", orderId="gone")["orderState"], "DEDUCTED")
+        self.expect("GONE", available=0)
+        self.send("ReturnOrder", orderId="gone", all=True)
+        self.expect("GONE", available=5)
+
+    def retired_sku(self):
+        self.send("SetStock", sku="OLD", onHand="10")
+        self.send("RetireSku", sku="OLD")
+        for warehouse in (1, 2):
+            self.test.assertTrue(self.send("SetStock", sku="OLD", warehouse=warehouse, onHand="8")["stock"]["retired"])
+            self.expect("OLD", warehouse, onHand=8, available=0)
+        self.send("SetStock", sku="OLD", onHand="7", reactivate=True)
+        self.expect("OLD", available=7)
+        self.expect("OLD", 2, available=0)
+
+    def repeated_delivery(self):
+        delivery = {"transferId": "po-7", "lines": lines("TEA", 50), "fromOutside": True, "toWarehouse": 1}
+        self.send("ShipTransfer", **delivery)
+        self.send("ReceiveTransfer", transferId="po-7", lines=lines("TEA", 50))
+        self.send("ShipTransfer", "ALREADY_EXISTS", **delivery)
+        self.expect("TEA", onHand=50, incoming=0)
+        self.send("ShipTransfer", reuseId=True, **delivery)
+        self.send("ReceiveTransfer", transferId="po-7", lines=lines("TEA", 50))
+        self.expect("TEA", onHand=100)
+
+    def misspelt_recall(self):
+        self.send("SetStock", sku="JAM", onHand="2", lots=[{"lot": "AB-123", "quantity": "2"}])
+        self.send("BlockLot", sku="JAM", lot="AB-123")
+        self.send("AdjustStock", "LOT_CONFLICT", sku="JAM", change="3", reason="RECEIVE", lots=[{"lot": "AB123"}])
+        self.expect("JAM", onHand=2, available=0)
+
     def events(self):
         self.send("SetStock", sku="LAST", warehouse=2, onHand="1")
         self.send("DeductNow", orderId="last", lines=lines("LAST", 1, warehouse=2))
@@ -203,6 +239,10 @@ def run(test, *command):
         shelf.flash_sale,
         shelf.pools,
         shelf.lots,
+        shelf.shipped_order,
+        shelf.retired_sku,
+        shelf.repeated_delivery,
+        shelf.misspelt_recall,
         shelf.events,
     ):
         with test.subTest(case.__name__):

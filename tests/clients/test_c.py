@@ -2,6 +2,7 @@
 """libholdfast, held to what the client packages are held to."""
 
 import pathlib
+import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
@@ -20,6 +21,13 @@ class Driver(harness.TestCase):
 
     def test_stays_in_its_cluster(self):
         programs.stay_in_the_cluster(self, DRIVER)
+
+
+class Rules(harness.TestCase):
+    def test_ledger_version_8(self):
+        command = [DRIVER.with_name("c-rules"), self.open_cluster(1).endpoints]
+        done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=harness.seconds(60))
+        self.assertEqual(done.returncode, 0, done.stderr)
 
 
 class Example(harness.TestCase):
