@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertOk } from "@holdfast/client";
+import { assertOk, HoldfastError } from "@holdfast/client";
 import { overlay } from "../dist/medusa/overlay.js";
+import { importShop } from "../dist/stock/import.js";
 import { adjustLevels, readLevels, refreshCopy, setLevels, updateLevels } from "../dist/stock/levels.js";
 import { findLevels } from "../dist/stock/links.js";
 import { openShop } from "../dist/stock/shop.js";
@@ -122,6 +123,55 @@ test("an update sets the requested quantity, whatever the copy has", async (cont
   );
   assert.deepEqual(await shop.stock("TEAPOT"), [7, 0, 0]);
   assert.deepEqual(result.get("MUG@berlin"), { stocked: 2, reserved: 0 });
+});
+
+/** Returns [on hand, available]. */
+async function forSale(shop, sku, warehouse = 1) {
+  const { stock } = assertOk(await shop.ledger.getStock({ sku, warehouse }));
+  return [stock.onHand, stock.available];
+}
+
+function enter(shop, [{ id, itemId, locationId }], stocked) {
+  return updateLevels(shop, shop.db, [id], [{ itemId, locationId, stocked }]);
+}
+
+test("an entered quantity reactivates a retired stock level, and a removal does not", async (context) => {
+  const shop = await testShop(context);
+  const levels = await shop.addLevel("TEAPOT", 10);
+  await shop.reserve("r1", "TEAPOT", 8);
+  assertOk(await shop.ledger.retireSku({ sku: "TEAPOT" }));
+  for (const change of [-5, 6]) {
+    await adjustLevels(shop, shop.db, levels, new Map([[levels[0].id, change]]), "ADJUST");
+  }
+  assert.deepEqual(await forSale(shop, "TEAPOT"), [11, 0]);
+  await enter(shop, levels, 12);
+  assert.deepEqual(await forSale(shop, "TEAPOT"), [12, 4]);
+});
+
+test("a new or imported level of a retired SKU is for sale", async (context) => {
+  const shop = await testShop(context);
+  for (const sku of ["TEAPOT", "MUG"]) {
+    await shop.addLevel(sku, 10);
+    assertOk(await shop.ledger.retireSku({ sku }));
+  }
+  await shop.addLevel("TEAPOT", 3, "hamburg");
+  await shop.insertLevel("MUG", 3, "hamburg");
+  await importShop(shop);
+  for (const sku of ["TEAPOT", "MUG"]) {
+    assert.deepEqual([...(await forSale(shop, sku)), ...(await forSale(shop, sku, 2))], [10, 0, 3, 3]);
+  }
+});
+
+test("a quantity can be entered while a node does not know reactivate", async (context) => {
+  const shop = await testShop(context);
+  const levels = await shop.addLevel("TEAPOT", 10);
+  const execute = (batch) =>
+    batch.commands.some(({ setStock }) => "reactivate" in setStock)
+      ? Promise.reject(new HoldfastError("invalid", "SetStockRequest has an unknown field, number 45"))
+      : shop.ledger.execute(batch);
+  const ledger = new Proxy(shop.ledger, { get: (target, name) => (name === "execute" ? execute : target[name]) });
+  await enter({ ...shop, ledger }, levels, 7);
+  assert.deepEqual(await forSale(shop, "TEAPOT"), [7, 7]);
 });
 
 test("results show Holdfast's quantities, and never the copy", async (context) => {

@@ -4,6 +4,7 @@ import { importReservations } from "./compare";
 import type { Database } from "./database";
 import { readStocks, refreshCopy } from "./levels";
 import { allLevels, linkLevels, linkLocations, placeOf, type Level } from "./links";
+import { executeBatch } from "./reactivation";
 import { ACTOR, type Shop } from "./shop";
 
 async function importLevels(shop: Shop, transaction: Database, levels: Level[]): Promise<void> {
@@ -14,7 +15,8 @@ async function importLevels(shop: Shop, transaction: Database, levels: Level[]):
     const place = placeOf(level);
     const onHand = stocks[index]?.onHand ?? Math.max(0, level.stocked);
     if (stocks[index] === undefined) {
-      commands.push({ setStock: { ...place, onHand, expectedVersion: 0, reason: "IMPORT", actor: ACTOR } });
+      const creation = { expectedVersion: 0, reactivate: true, reason: "IMPORT", actor: ACTOR };
+      commands.push({ setStock: { ...place, onHand, ...creation } });
     }
     if (onHand !== level.stocked) {
       const why = stocks[index] === undefined ? "stock cannot be negative" : "Holdfast already has this stock level";
@@ -23,7 +25,7 @@ async function importLevels(shop: Shop, transaction: Database, levels: Level[]):
     }
   }
   if (commands.length > 0) {
-    assertOk(await shop.ledger.execute({ atomic: true, commands }));
+    assertOk(await executeBatch(shop, { atomic: true, commands }));
   }
 }
 

@@ -5,6 +5,7 @@ import { rawQuantity, type Database } from "./database";
 import { allLevels, findLevels, isAt, linkLevels, placeOf, type Level, type Place } from "./links";
 import { exemptFromLots } from "./lots";
 import { countDeparted, countOutgoing } from "./outgoing";
+import { executeBatch } from "./reactivation";
 import { returnCommands, undoReceipt, unitsToReceive, type Receipt } from "./returns";
 import { recordShipments } from "./shipments";
 import { ACTOR, StockError, wholeNumber, type Command, type Shop, type Stock } from "./shop";
@@ -23,6 +24,8 @@ const KEYS_PER_READ = 10_000;
 const ATTEMPTS = 5;
 /** The verdicts which mean that the stock has changed since it was read. */
 const RACES = ["VERSION_MISMATCH", "BELOW_RESERVED", "ALREADY_EXISTS", "QUANTITY_EXCEEDS_OPEN"];
+/** A quantity that was entered in Medusa is for sale, even if the stock level or its SKU was retired. */
+const ENTERED = { force: true, reactivate: true, actor: ACTOR };
 
 /**
  * Medusa knows no safety stock and no damaged units, so everything that is not for sale counts as reserved. Outgoing
@@ -85,10 +88,10 @@ export async function readLevels(shop: Shop, levels: Level[]): Promise<QuantityM
  * reply is not an error: the request is saved there, to be sent again.
  */
 async function change(shop: Shop, levels: Level[], commands: Command[], outbox?: Database): Promise<Stock[]> {
-  const { ledger, log } = shop;
+  const { log } = shop;
   const batch = { atomic: true, requestId: randomUUID(), requestedAt: new Date(), commands };
   try {
-    const results = commands.length === 0 ? [] : assertOk(await ledger.execute(batch)).results;
+    const results = commands.length === 0 ? [] : assertOk(await executeBatch(shop, batch)).results;
     for (const { sku, warehouse, requested, available } of results.flatMap(({ failedLines }) => failedLines)) {
       const problem = `Holdfast restocked ${available} of ${requested} returned units of SKU ${sku}`;
       log.warn(`${problem} in warehouse ${warehouse}. If the others are on the shelf, count the stock level.`);
@@ -140,7 +143,7 @@ export function setLevels(shop: Shop, db: Database, levels: Level[]): Promise<Qu
       const onHand = wholeNumber(level.stocked, -present) + present;
       // Outgoing units that are deducted after this count would otherwise be put back.
       const condition = stock && { expectedVersion: stock.version };
-      commands.push({ setStock: { ...placeOf(level), onHand, ...condition, force: true, actor: ACTOR } });
+      commands.push({ setStock: { ...placeOf(level), onHand, ...condition, ...ENTERED } });
       outgoing.push(present);
     }
     return byLevel(levels, await change(shop, levels, commands), outgoing);
@@ -204,7 +207,7 @@ export async function createLevels(shop: Shop, transaction: Database, levels: Le
       const mayReplace = onHand !== 0 && level.outgoing.length === 0;
       if (stock === undefined || (mayReplace && (await isUntouched(transaction, stock)))) {
         const expectedVersion = stock?.version ?? 0;
-        commands.push({ setStock: { ...placeOf(level), onHand, expectedVersion, force: true, actor: ACTOR } });
+        commands.push({ setStock: { ...placeOf(level), onHand, expectedVersion, ...ENTERED } });
         continue;
       }
       adopted.set(level.id, await readQuantities(shop, level, stock));
