@@ -22,16 +22,7 @@
 #define SCRIBBLE      0xdb
 
 /* Is what is shown in memory of its own, so that a sanitizer watches it? */
-#ifdef __has_feature
-#if __has_feature(address_sanitizer)
-#define LEND_AFRESH true
-#endif
-#elif defined(__SANITIZE_ADDRESS__)
-#define LEND_AFRESH true
-#endif
-#ifndef LEND_AFRESH
-#define LEND_AFRESH false
-#endif
+#define LEND_AFRESH __has_feature(address_sanitizer)
 
 struct node {
     struct node *left;

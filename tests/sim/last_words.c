@@ -24,16 +24,7 @@
 #define SECONDS_TO_TELL    10
 #define SIGNAL_STACK_BYTES ((size_t)1 << 18)
 
-#ifdef __has_feature
-#if __has_feature(address_sanitizer)
-#define FAULTS_ARE_HANDLED true
-#endif
-#elif defined(__SANITIZE_ADDRESS__)
-#define FAULTS_ARE_HANDLED true
-#endif
-#ifndef FAULTS_ARE_HANDLED
-#define FAULTS_ARE_HANDLED false
-#endif
+#define FAULTS_ARE_HANDLED __has_feature(address_sanitizer)
 
 /* The runtimes of the sanitizers, if there are any, look for these. */
 const char *__asan_default_options(void);

@@ -80,12 +80,12 @@ class Steps:
         self.rows.append(f"{' and '.join(commands):<36}{'FAILED' if any(statuses) else 'passed':<34}{cost}")
         return not any(statuses)
 
-    def run_meson_tests(self, build: Path, groups: Mapping[str, Sequence[str]], launcher: Sequence[str] = ()) -> None:
+    def run_meson_tests(self, build: Path, groups: Mapping[str, Sequence[str]]) -> None:
         """Runs groups of built tests at the same time, and counts each test. A group is a title and Meson's arguments."""
         logs = {title: build / "meson-logs" / ("testlog-" + re.sub(r"\W+", "-", title) + ".json") for title in groups}
         for log in logs.values():
             log.unlink(missing_ok=True)
-        meson = [*launcher, "meson", "test", "-C", str(build), "--no-rebuild"]
+        meson = ["meson", "test", "-C", str(build), "--no-rebuild"]
         statuses, cost = self._execute(
             {title: [*meson, "--logbase", logs[title].stem, *arguments] for title, arguments in groups.items()}
         )
