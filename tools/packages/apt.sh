@@ -46,8 +46,10 @@ readonly BUILDERS=(
     python3-protobuf
     zlib1g-dev
 )
-# What Meson requires to configure any target of the tests, such as the simulator:
+# What Meson requires to configure any target of the tests, such as the simulator. Some tests compile a user's program
+# with the system's cc.
 readonly TEST_LIBRARIES=(
+    gcc
     libcmocka-dev
     libmicrohttpd-dev
 )
