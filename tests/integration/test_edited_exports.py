@@ -276,6 +276,42 @@ class Edits(FeedCase):
                 self.assert_stops(content, "--restore-skus", "--overwrite")
                 self.assert_imports(content, {sku: 8}, "--overwrite", "--restore-skus")
 
+    def test_a_sku_that_a_spreadsheet_has_read_as_a_date_or_a_number(self):
+        forms = {
+            "DEC-10": ("10-Dec", "12/10/27", "12/01/10", "01.12.2010", "10. Dez", "10-déc.", "12月10日", "46366"),
+            "MAR1": ("1-Mar",),
+            "May-01": ("05/01/01",),
+            "1-2": ("02/01/27", "2-Jan"),
+            "2024-01": ("Jan-24",),
+            "1:30": ("01:30:00 AM",),
+            "10.10": ("10.1", "10. Okt"),
+            "1,000": ("1", "1000"),
+            "50%": ("50.00%",),
+            "12345678901234567890": ("12345678901234500000", "1.23456789012346E+019"),
+        }
+        for sku in forms:
+            self.stock("set", sku, 30)
+        export = self.export()
+        for sku, altered in ((key, each) for key in forms for each in forms[key]):
+            with self.subTest(altered):
+                self.assert_stops(edited(export, {"sku": sku}, sku=altered), f'was exported as "{sku}"')
+        content = edited(export, {"sku": "DEC-10"}, sku="10-Dec", on_hand=31)
+        self.assertEqual(self.apply(content, status=REFUSED)["refused"], 1)
+        self.assert_imports(content, {"DEC-10": 31}, "--overwrite", "--restore-skus")
+
+    def test_a_copy_of_such_a_sku_is_a_new_sku(self):
+        copies = {
+            "DEC-10": ("DEC-11", "JAN-10", "MUG-10", "DECAL-10", "10"),
+            "1-2": ("1-3", "1-1"),
+            "1005-2": ("1105-2",),
+            "12345678901234567890": ("12345678901234567891",),
+        }
+        for sku in copies:
+            self.stock("set", sku, 30)
+        export = self.export()
+        for sku, copy in ((key, each) for key in copies for each in copies[key]):
+            self.assert_imports(edited(export, {"sku": sku}, sku=copy), {copy: 30})
+
     def test_a_neighbouring_number_is_a_new_sku(self):
         self.stock("set", "4006381333931", 7)
         self.assert_imports(edited(self.export(), {"on_hand": "7"}, sku="4006381333932"), {"4006381333932": 7})

@@ -1,61 +1,15 @@
 /* exported_rows.c - see exported_rows.h. */
 #include "exported_rows.h"
 
-#include <math.h>
 #include <stdckdint.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <strings.h>
+
+#include "files/altered_id.h"
 
 #define SHOWN_SKU_BYTES 60
 #define DAMAGED_CELL "is damaged; copy the cell from the original export, or empty it in a new row"
-/* A spreadsheet may show as few as three digits of a number with an exponent. */
-#define EXPONENT_ERROR 0.01
 
 /* ---- the SKU ---- */
-
-static struct bytes without_padding(struct bytes sku)
-{
-    sku = bytes_trim(sku);
-    while (sku.len > 1 && sku.data[0] == '0') {
-        sku = bytes_of(sku.data + 1, sku.len - 1);
-    }
-    return sku;
-}
-
-/* Returns false unless the whole text is a decimal number. */
-static bool parse_as_number(struct bytes sku, double *number, bool *has_exponent)
-{
-    char text[LIMIT_ID_BYTES + 1];
-    char *end;
-    snprintf(text, sizeof text, "%.*s", (int)sku.len, (const char *)sku.data);
-    char *comma = strchr(text, ',');
-    if (comma != NULL) {
-        *comma = '.';
-    }
-    *number = strtod(text, &end);
-    *has_exponent = strpbrk(text, "eE") != NULL;
-    return end > text && *end == '\0' && text[strspn(text, "0123456789.+-eE")] == '\0';
-}
-
-/* Returns true if a spreadsheet can turn `exported` into `sku`. */
-static bool is_altered_form(struct bytes sku, struct bytes exported)
-{
-    sku = without_padding(sku);
-    exported = without_padding(exported);
-    if (sku.len == exported.len &&
-        strncasecmp((const char *)sku.data, (const char *)exported.data, sku.len) == 0) {
-        return true;
-    }
-    double number;
-    double original;
-    bool has_exponent;
-    bool had_exponent;
-    return parse_as_number(sku, &number, &has_exponent) &&
-           parse_as_number(exported, &original, &had_exponent) && (has_exponent || had_exponent) &&
-           fabs(number - original) <= (has_exponent ? EXPONENT_ERROR * fabs(original) : 0);
-}
 
 /* Replaces a SKU that a spreadsheet has changed. A feed needs the exported one in order to refuse
  * that stock level, instead of finding it missing. */
@@ -106,7 +60,7 @@ bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, stru
     struct bytes original = reader->exported.sku;
     struct bytes cell = is_valid ? *sku : table_file_free_text(file, STOCK_SKU);
     if (cell.len == 0 || original.len == 0 || bytes_equal(cell, original) ||
-        !is_altered_form(cell, original)) {
+        !id_is_altered_form(cell, original)) {
         return is_valid;
     }
     return restore_sku(reader, sku, error);
