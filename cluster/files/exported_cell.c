@@ -37,6 +37,10 @@ void exported_cell_append(struct buffer *out, const struct exported_cell *cell)
     }
     EXPORTED_NUMBERS(X)
 #undef X
+    if (cell->has_available) {
+        buffer_append_bytes(out, BYTES_LITERAL("&available="));
+        json_append_int(out, cell->available);
+    }
 }
 
 static bool parse_text(struct bytes value, struct buffer *texts, struct bytes *text)
@@ -89,6 +93,10 @@ static bool parse_pair(struct bytes key, struct bytes value, struct buffer *text
     }
     EXPORTED_NUMBERS(X)
 #undef X
+    if (bytes_equal(key, BYTES_LITERAL("available"))) {
+        cell->has_available = true;
+        return parse_number(value, &cell->available);
+    }
     if (bytes_equal(key, BYTES_LITERAL("lot"))) {
         return parse_text(value, texts, &cell->lot);
     }

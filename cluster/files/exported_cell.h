@@ -3,7 +3,8 @@
  * time of the export, so that an import can tell which cells were edited.
  *
  * The cell is a URL query string that begins with the SKU and omits zeros and empty texts, such as
- * sku=MUG&warehouse=1&version=3&on_hand=40. console/imports/exported.js writes it too.
+ * sku=MUG&warehouse=1&version=3&on_hand=40&available=0. Only `available` is written if it is 0,
+ * because older exports lack it. console/imports/exported.js writes it too.
  */
 #ifndef CLUSTER_EXPORTED_CELL_H
 #define CLUSTER_EXPORTED_CELL_H
@@ -36,6 +37,8 @@ struct exported_cell {
 #define X(key) int64_t key;
     EXPORTED_NUMBERS(X)
 #undef X
+    bool has_available;
+    int64_t available;
 };
 
 /* Returns false for an empty cell, and for another system's column of the same name. */

@@ -189,6 +189,9 @@ static void write_exported(struct json *json, const struct exported_level *expor
     json_field_bool(json, "isComplete", exported->listed_units == exported->on_hand);
     json_field_bool(json, "hasEditedMarks", exported->has_edited_marks);
     json_field_bool(json, "hasOtherEdits", exported->has_other_edits);
+    if (exported_edits_only_available(exported)) {
+        json_field_bool(json, "hasEditedAvailable", true);
+    }
     if (exported->fault != EXPORTED_INTACT) {
         json_field_text(json, "fault", faults[exported->fault]);
     }

@@ -164,6 +164,41 @@ class Edits(FeedCase):
         self.load(edited(export, {"sku": "MUG"}, retired=0), "--overwrite")
         self.assertEqual(self.levels("available")["MUG"], 40)
 
+    def test_an_edit_of_available_is_refused(self):
+        self.holdfast("order", "reserve", "o", "POT=30")
+        self.load(MILK)
+        export, before = self.export(), self.json_lines("stock", "history")
+        for where, cells in (
+            ({"sku": "MUG"}, {"available": 45}),
+            ({"sku": "MUG"}, {"available": 0, "low_stock_threshold": 3}),
+            ({"sku": "MUG"}, {"available": "sold out"}),
+            ({"sku": "MUG"}, {"available": 5, "sku": "JUG", "version": ""}),
+            ({"sku": "POT"}, {"available": 5}),
+            ({"lot": "L2"}, {"available": 7}),
+        ):
+            content = edited(export, where, **cells)
+            for options in ([], ["--overwrite"], ["--as-of", "now"]):
+                with self.subTest(cells=cells, options=options):
+                    self.assertEqual(self.agreed(content, *options, status=REFUSED)["refused"], 1)
+            self.assertIn("edit the column on_hand", self.load(content, status=REFUSED))
+        self.load(edited(export, {"sku": "MUG"}, available=45), "--as-of", "now", "--complete", status=REFUSED)
+        self.assertEqual(self.json_lines("stock", "history"), before)
+
+    def test_available_may_follow_another_edit(self):
+        self.stock("set", "BIG", 1200)
+        self.load(MILK)
+        content = edited(self.export(), {"sku": "MUG"}, on_hand=45, available=45)
+        content = edited(content, {"sku": "POT"}, safety_stock=2, available=28)
+        content = edited(edited(content, {"lot": "L2"}, on_hand=6), {"available": "15"}, available=16)
+        content = edited(edited(content, {"sku": "BIG"}, available="1,200"), {"sku": "00417"}, available="")
+        self.assertEqual(self.agreed(content, "--overwrite"), {"changed": 3, "unchanged": 2})
+        self.assertEqual(self.levels("available"), {"00417": 36, "BIG": 1200, "MILK": 16, "MUG": 45, "POT": 28})
+
+    def test_available_is_not_compared_if_it_is_ignored_or_was_not_recorded(self):
+        content = edited(self.export(), {"sku": "MUG"}, available=45)
+        self.assertEqual(self.agreed(content, "--ignore", "available"), {"unchanged": 3})
+        self.assertEqual(self.agreed(re.sub(r"&available=\d+", "", content)), {"unchanged": 3})
+
     def test_edited_marks_need_the_option(self):
         self.stock("mark", "MUG", 3, "--as", "damaged")
         content = edited(self.export(), {"sku": "MUG"}, damaged=1)

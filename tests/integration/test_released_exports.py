@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Exports during an upgrade: today's command line with a node of the previous release, and the reverse."""
 
+import re
 import subprocess
 
 import harness
@@ -48,7 +49,9 @@ class Upgrade(ImportCase):
 
         def check() -> None:
             for read in reads:
-                self.assertEqual(self.holdfast(*read).stdout, self.earlier(*read), read)
+                # This release also records `available` in the column exported.
+                output = re.sub(r"&available=\d+", "", self.holdfast(*read).stdout)
+                self.assertEqual(output, self.earlier(*read), read)
             lines = zip(self.holdfast(*value).stdout.splitlines(), self.earlier(*value).splitlines(), strict=True)
             self.assertEqual([new for new, old in lines if not new.startswith(f"{old},")], [])  # it has more columns
 

@@ -102,6 +102,8 @@ static void write_level(struct export *export, const hf_v1_stock *stock, int64_t
     const struct stock_export *run = export->user;
     struct sheet *sheet = &export->sheet;
     struct exported_cell exported = exported_level(stock, on_hand, total);
+    exported.has_available = true;
+    exported.available = stock->available;
     exported.low_stock_threshold = stock->low_stock_threshold;
     exported.safety_stock = stock->safety_stock;
     exported.backorder_limit = stock->backorder_limit;

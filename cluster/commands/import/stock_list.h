@@ -40,9 +40,17 @@ struct exported_level {
     bool retired;
     bool has_edited_marks;
     bool has_other_edits; /* of values that an import applies only to a new stock level */
+    bool has_edited_available;
+    bool has_edited_units; /* of any value from which `available` is computed */
     enum exported_fault fault;
     uint32_t basis; /* for basis_find; 0 if there is none */
 };
+
+/* Returns true if the row's only edit of a quantity is one that an import cannot apply. */
+static inline bool exported_edits_only_available(const struct exported_level *level)
+{
+    return level->has_edited_available && !level->has_edited_units;
+}
 
 struct stock_list {
     /* The first `spilled_count` rows are on disk, and the others are in `keys` and `rows`. Use

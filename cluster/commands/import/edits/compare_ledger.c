@@ -111,16 +111,20 @@ static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *
     if (exported == NULL) {
         return true;
     }
-    if ((stock == NULL || row->is_created) && exported->fault < EXPORTED_ALTERED_SKU) {
+    bool is_seed = (stock == NULL || row->is_created) && exported->fault < EXPORTED_ALTERED_SKU;
+    if (is_seed && !exported_edits_only_available(exported)) {
         row->is_seed = true;
         keep_recalls(&run->list->lots, row->lots);
         return true;
     }
     run->has_merged_rows = true;
-    if (exported->fault != EXPORTED_INTACT) {
+    bool has_fault = exported->fault != EXPORTED_INTACT && !is_seed;
+    if (has_fault || exported_edits_only_available(exported)) {
         row->is_refused = row->has_listed_edit = true;
         stock_list_add_error(run->list, run->import, run->refused, number, "%s",
-                             describe_fault(exported->fault));
+                             has_fault ? describe_fault(exported->fault)
+                                       : "has an edited cell in the column available, which is "
+                                         "computed; edit the column on_hand instead");
         return true;
     }
     if (exported->created_at_ms != stock->created_at_ms && row->on_hand == exported->on_hand &&

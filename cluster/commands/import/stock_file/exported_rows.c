@@ -74,6 +74,53 @@ static bool is_edited(const struct stock_reader *reader, enum stock_column colum
     return value != exported && table_file_text(reader->file, column).len > 0;
 }
 
+static size_t find_available(const struct stock_reader *reader)
+{
+    struct column_names names = table_file_names(reader->file);
+    for (size_t i = 0; i < names.count; i++) {
+        if (column_is_named(names.each[i], "available") && !table_file_is_read(reader->file, i) &&
+            !column_is_ignored(&reader->import->form->choices, names.each[i])) {
+            return i;
+        }
+    }
+    return TABLE_NO_CELL;
+}
+
+/* A spreadsheet may have added a thousands separator. */
+static bool shows_number(struct bytes text, int64_t number)
+{
+    struct error ignored;
+    int64_t shown;
+    return cell_number_with(text, DECIMAL_POINT, number, number, &shown, &ignored) ||
+           cell_number_with(text, DECIMAL_COMMA, number, number, &shown, &ignored);
+}
+
+static bool has_edited_available(struct stock_reader *reader)
+{
+    const struct exported_cell *cell = &reader->exported;
+    if (reader->available_search != table_file_name_changes(reader->file) + 1) {
+        reader->available_search = table_file_name_changes(reader->file) + 1;
+        reader->available_position = find_available(reader);
+    }
+    if (reader->available_position == TABLE_NO_CELL) {
+        return false;
+    }
+    struct bytes text = table_file_text_at(reader->file, reader->available_position);
+    /* The row of a lot is exported with an empty cell. */
+    return text.len > 0 &&
+           (cell->has_available ? !shows_number(text, cell->available) : cell->lot.len > 0);
+}
+
+static bool has_edited_units(const struct stock_reader *reader, const struct stock_row *row,
+                             const struct exported_level *level)
+{
+    const struct exported_cell *cell = &reader->exported;
+    return (!row->lacks_quantity && row->on_hand != cell->on_hand) || level->has_edited_marks ||
+           level->has_other_edits ||
+           is_edited(reader, STOCK_SAFETY_STOCK, row->policy.safety_stock, cell->safety_stock) ||
+           is_edited(reader, STOCK_RETIRED, row->retired, cell->retired);
+}
+
 void exported_rows_take_recall(const struct stock_reader *reader, uint32_t lot)
 {
     const struct lot_rows *lots = &reader->list->lots;
@@ -169,6 +216,7 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
             !list->is_feed && is_edited(reader, STOCK_SHORTFALL, row->exported_shortfall,
                                         row->on_hand == 0 ? cell->shortfall : 0),
     };
+    bool edits_units = has_edited_units(reader, row, &level);
     enum exported_fault fault = reader->exported_fault;
     if (fault == EXPORTED_INTACT &&
         (!bytes_equal(sku, cell->sku) || (warehouse != 0 ? warehouse : 1) != cell->warehouse)) {
@@ -182,6 +230,8 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
     } else if (!list->is_feed && table_file_text(reader->file, STOCK_RETIRED).len == 0) {
         row->retired = level.retired; /* the console's exports have no such column */
     }
+    level.has_edited_available = fault < EXPORTED_ALTERED_SKU && has_edited_available(reader);
+    level.has_edited_units = edits_units || level.fault == EXPORTED_OTHER_LOT;
     set_exported(list, row, &level);
 }
 
@@ -215,11 +265,23 @@ static void keep_stated(int64_t *merged, int64_t value)
     *merged = value != 0 ? value : *merged;
 }
 
+/* Either level may be the one that is kept, and either may be missing if the user added its row. */
+static void share_edits(struct exported_level *a, struct exported_level *b)
+{
+    struct exported_level added_row = {.has_edited_units = true};
+    a = a != nullptr ? a : &added_row;
+    b = b != nullptr ? b : &added_row;
+    a->has_edited_units = b->has_edited_units = a->has_edited_units || b->has_edited_units;
+    a->has_edited_available = b->has_edited_available =
+        a->has_edited_available || b->has_edited_available;
+}
+
 void exported_rows_merge(const struct stock_list *list, struct stock_row *sum,
                          const struct stock_row *row)
 {
     struct exported_level *merged = stock_list_exported(list, sum);
-    const struct exported_level *added = stock_list_exported(list, row);
+    struct exported_level *added = stock_list_exported(list, row);
+    share_edits(merged, added);
     sum->has_foreign_cell = sum->has_foreign_cell || row->has_foreign_cell;
     /* A row that was copied from another lot of the stock level adds a lot. Any other fault applies
      * to the whole stock level. */

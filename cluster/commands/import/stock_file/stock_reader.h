@@ -34,6 +34,8 @@ struct stock_reader {
     struct exported_cell exported;
     enum exported_fault exported_fault; /* of the current row's cell or SKU, in a feed */
     struct buffer exported_texts;
+    size_t available_position;   /* of the unread column `available`, or TABLE_NO_CELL */
+    uint64_t available_search;   /* 1 + table_file_name_changes when that position was found */
     struct id_table stray_cells; /* the stock levels whose cell is in a row that is not theirs */
     uint64_t foreign_cell_line;  /* of the first row with has_foreign_cell, or 0 */
     struct unsellable_columns unsellable;
