@@ -40,6 +40,12 @@ class Files(FeedCase):
                     self.load(content, *options, "--request-id", f"file-{number}")
                     self.assertEqual(self.levels("available")["X"], 10)
 
+    def test_an_ignored_flag_sells_the_units(self):
+        for sku, header, flag in (("A", "attribute_set_code,qty", "is_in_stock"), ("B", "ID,Stock", "In stock?")):
+            content = f"sku,{header},{flag}\n{sku},1,10,0\n"
+            self.assert_stops(content, "to sell them, use --ignore")
+            self.assert_imports(content, {sku: 10}, "--ignore", flag)
+
     def test_units_that_the_ledger_withholds_are_no_reason_to_stop(self):
         self.load("sku,lot,expires,on_hand\nMILK,L1,2020-01-31,4\nMILK,L2,2099-01-31,6\nMUG,,,9\n")
         self.stock("mark", "MUG", 4, "--as", "damaged")

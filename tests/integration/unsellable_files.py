@@ -29,6 +29,8 @@ FILES = [
     File("sku,on_hand,lot,recalled\nOK,7,L1,0\nX,10,L1,1\n", BLOCKED, ZERO, 0),
     File("sku,on_hand,lot,status\nX,10,L1,blocked\nOK,7,L1,\n", BLOCKED, ("--map", "recalled=status"), 0),
     File("source_code,sku,status,quantity\ndefault,X,0,10\ndefault,OK,1,7\n", "as out of stock", ZERO, 0),
+    File("sku,attribute_set_code,qty,is_in_stock\nX,Default,10.0000,0\nOK,Default,7,1\n", "as out of stock", ZERO, 0),
+    File("ID,SKU,In stock?,Stock\n1,X,0,10\n2,OK,1,7\n", "as out of stock", ZERO, 0),
     File(
         "sku,lot,expires,on_hand\nX,L1,2099-01-31,10\nX,L2,2099-02-27,20\nX,,,30\nOK,,,7\n",
         "looks like a subtotal",
@@ -51,6 +53,8 @@ HEALTHY = [
     "sku,on_hand,featured_expires,Meta: _badge_expiry,Meta: _wc_sync_status\nX,10,2020-01-31,2020-01-31,blocked\n",
     "sku,on_hand,status,note\nX,10,1,blocked\nSOLD,0,blocked,\n",
     "source_code,sku,status,quantity\ndefault,X,1,10\ndefault,SOLD,0,0\n",
+    "sku,attribute_set_code,qty,is_in_stock\nX,Default,10,1\nSOLD,Default,0,0\nA,Default,1,\n",
+    "ID,SKU,In stock?,Stock\n1,X,backorder,10\n2,SOLD,0,0\n",
     "sku,lot,expires,on_hand\nX,L1,2099-01-31,5\nX,,,5\nOK,,,7\n",
 ]
 

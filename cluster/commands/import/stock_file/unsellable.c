@@ -43,6 +43,18 @@ static bool is_expiry_of_units(struct bytes heading)
                                                  "*起", "*起始*", "*开始*", "*预警*"));
 }
 
+/* Returns what a column with this heading can show. */
+static enum unsellable_cause cause_of(struct bytes heading)
+{
+    if (column_matches(heading, COLUMN_NAMES("isinstock", "instock", "instock[?]"))) {
+        return UNSELLABLE_OUT_OF_STOCK;
+    }
+    if (is_status_of_units(heading)) {
+        return UNSELLABLE_BLOCKED;
+    }
+    return is_expiry_of_units(heading) ? UNSELLABLE_EXPIRED : UNSELLABLE_NONE;
+}
+
 static void find_suspects(struct stock_reader *reader)
 {
     const struct table_file *file = reader->file;
@@ -57,9 +69,8 @@ static void find_suspects(struct stock_reader *reader)
             column_is_ignored(&reader->import->form->choices, names.each[i])) {
             continue;
         }
-        struct suspect suspect = {i, is_status_of_units(names.each[i]) ? UNSELLABLE_BLOCKED
-                                                                       : UNSELLABLE_EXPIRED};
-        if (suspect.cause == UNSELLABLE_BLOCKED || is_expiry_of_units(names.each[i])) {
+        struct suspect suspect = {i, cause_of(names.each[i])};
+        if (suspect.cause != UNSELLABLE_NONE) {
             buffer_append(&reader->unsellable.suspects, &suspect, sizeof suspect);
         }
     }
@@ -78,6 +89,9 @@ static bool shows_unsellable(struct stock_reader *reader, const struct suspect *
     struct bytes cell = table_file_text_at(reader->file, suspect->position);
     struct bytes heading = table_file_names(reader->file).each[suspect->position];
     uint32_t found;
+    if (suspect->cause == UNSELLABLE_OUT_OF_STOCK) {
+        return column_matches(cell, COLUMN_NAMES("0", "n", "no", "false"));
+    }
     if (cell.len == 0 || id_table_find(harmless, cell, &found)) {
         return false;
     }
