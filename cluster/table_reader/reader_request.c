@@ -63,6 +63,21 @@ static bool take_warehouses(const json_t *warehouses, struct error *error)
     return true;
 }
 
+/* `lots` may be NULL. */
+static bool take_blocked_lots(const json_t *lots, struct blocked_lots *blocked, struct error *error)
+{
+    blocked->is_complete = true;
+    for (size_t i = 0; i < json_array_size(lots); i++) {
+        const char *sku;
+        const char *lot;
+        if (json_unpack(json_array_get(lots, i), "{s:s, s:s}", "sku", &sku, "lot", &lot) != 0) {
+            return error_set(error, "a blocked lot in the request lacks its SKU or its name");
+        }
+        blocked_lots_add(blocked, bytes_of_string(sku), bytes_of_string(lot));
+    }
+    return true;
+}
+
 static bool take_zone(const json_t *zones, struct error *error)
 {
     for (size_t i = 0; i < json_array_size(zones); i++) {
@@ -135,6 +150,8 @@ bool reader_request_read(struct reader_request *request, struct table_input *inp
         return error_set(error, "the request is invalid: %s", why.text);
     }
     return take_purpose(request, purpose, error) && take_warehouses(warehouses, error) &&
+           take_blocked_lots(json_object_get(request->json, "blockedLots"), &input->blocked_lots,
+                             error) &&
            take_zone(zones, error) && make_arguments(request, options, error) &&
            parse_arguments(request, input, error);
 }

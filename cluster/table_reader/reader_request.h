@@ -21,7 +21,7 @@ struct reader_request {
 };
 
 /* Reads the request, and leaves standard input at the first byte of the file. Applies the settings
- * in the request: the import options, the time zone and the warehouse names. */
+ * in the request: the import options, the time zone, the warehouse names and the blocked lots. */
 [[nodiscard]] bool reader_request_read(struct reader_request *request, struct table_input *input,
                                        struct error *error);
 void reader_request_free(struct reader_request *request);

@@ -7,11 +7,12 @@
  *
  *     {"protocol": 2, "name": "stock.xlsx", "purpose": "import",
  *      "options": {"map": "sku=Article", "skip-empty": true}, "zones": ["Asia/Shanghai", "+08:00"],
- *      "warehouses": [{"warehouse": 2, "name": "North"}]}
+ *      "warehouses": [{"warehouse": 2, "name": "North"}],
+ *      "blockedLots": [{"sku": "MILK", "lot": "L1"}]}
  *
  * `purpose` is "import", "count" (a stocktake) or "costs". `options` holds the command-line options
  * for reading a table, without their dashes. The default time zone is the first of `zones` that
- * this machine knows.
+ * this machine knows. `blockedLots` is optional, and lists recalled and expired lots.
  *
  * Standard output gets one JSON object: the type Reading of console/imports/upload.js. If the
  * file or the request is refused, the object's "stops" array lists the errors, and the exit status

@@ -56,6 +56,25 @@ class Files(FeedCase):
         self.apply("sku,on_hand,damaged\nMUG,6,9\n", "--net-of", "unsellable")
         self.assertEqual(self.levels("available")["MUG"], 6)
 
+    def test_an_unread_lot_that_the_ledger_has_blocked(self):
+        self.load("sku,lot,expires,on_hand\nM,L0,2020-01-31,2\nM,L1,2099-01-31,4\nM,L2,2099-01-31,6\nT,L1,,1\n")
+        self.holdfast("lot", "block", "M", "L1")
+        for store, (heading, lot) in enumerate((("lot", "L1"), ("Batch No", "L1"), ("lot", "L0")), 2):
+            content = f"sku,warehouse,{heading},on_hand\nM,{store},{lot},5\nT,{store},L1,7\n"
+            self.assert_stops(content, "part of a recalled or expired lot", "--dry-run")
+            self.assert_stops(content, "use --by-lot")
+            self.assertEqual(self.apply(content, status=REFUSED), {"created": 1, "refused": 1})
+            self.load(content, "--by-lot", "--overwrite")
+            self.assertEqual((self.levels()[f"M@{store}"], self.levels("available")[f"M@{store}"]), (5, 0))
+        self.assert_stops('{"sku":"A","on_hand":1}\n{"sku":"M","warehouse":5,"lot":"L1","on_hand":5}\n', "line 2")
+        store = "sku,lot,on_hand\nM,L1,5\nM,L2,3\n"
+        self.assert_imports(store, {"M@5": 3}, "--warehouse", 5, "--sum-duplicates", "--zero-unsellable")
+        self.assert_imports(store, {"M@6": 8}, "--warehouse", 6, "--sum-duplicates", "--ignore", "lot")
+        self.apply("sku,lot,on_hand\nM,L0,2\nM,L1,4\nM,L2,9\n", "--sum-duplicates")  # the ledger withholds them
+        self.assertEqual(self.levels("available")["M"], 9)
+        self.holdfast("lot", "unblock", "M", "L1")
+        self.assert_imports(store, {"M@7": 8}, "--warehouse", 7, "--sum-duplicates")
+
     def test_marks_that_were_removed_after_the_feed(self):
         for sku in ("SCRAPPED", "REPAIRED", "MORE", "BEFORE"):
             self.stock("set", sku, 10, "--damaged", 2)

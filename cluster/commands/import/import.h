@@ -9,6 +9,7 @@
 
 #include "commands/import/guards/locations.h"
 #include "commands/import/guards/unread_columns.h"
+#include "commands/import/lots/blocked_lots.h"
 #include "commands/stock/net_figure.h"
 #include "files/line_errors.h"
 #include "files/table_file.h"
@@ -58,9 +59,10 @@ struct import {
     bool force;
     const struct table_form *form;
     struct locations *locations;
-    const char *held; /* the path given with --held (held_units.h), or NULL */
-    int64_t ttl_ms;   /* the duration of holds without an expiry in the file */
-    int64_t now_ms;   /* the start of the import, by this machine's clock */
+    struct blocked_lots *blocked_lots; /* NULL if unread lots are not compared with the ledger */
+    const char *held;                  /* the path given with --held (held_units.h), or NULL */
+    int64_t ttl_ms;                    /* the duration of holds without an expiry in the file */
+    int64_t now_ms;                    /* the start of the import, by this machine's clock */
     /* A stock list whose rows exceed this size is sorted on disk. If 0, it stays in memory. */
     size_t run_bytes;
 };

@@ -13,6 +13,7 @@ enum __attribute__((packed)) unsellable_cause {
     UNSELLABLE_OUT_OF_STOCK,
     UNSELLABLE_EXPIRED,
     UNSELLABLE_BLOCKED,
+    UNSELLABLE_BLOCKED_LOT, /* the ledger has blocked the lot in an unread column */
     UNSELLABLE_SUBTOTAL,
     UNSELLABLE_CAUSES
 };

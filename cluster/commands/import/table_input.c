@@ -46,6 +46,7 @@ bool table_input_begin(struct table_input *input, struct cli *cli, const char *p
     import->name = strcmp(path, "-") == 0 ? "standard input" : path;
     import->form = &input->form;
     import->locations = &input->locations;
+    import->blocked_lots = &input->blocked_lots;
     cell_time_set_date_order((enum date_order)input->date_order);
     if (input->zone != NULL && !cell_time_set_zone(input->zone, &error)) {
         return cli_fail(cli, EXIT_CODE_USAGE, "--zone: %s", error.text);
@@ -96,6 +97,7 @@ struct table_file *table_input_open_or_fail(struct table_input *input,
 
 void table_input_end(struct table_input *input)
 {
+    blocked_lots_free(&input->blocked_lots);
     locations_free(&input->locations);
     id_table_free(&input->headings);
     remedies_free(&input->offered);

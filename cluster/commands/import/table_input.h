@@ -19,6 +19,7 @@ struct table_input {
     struct import import;
     struct table_form form;
     struct locations locations;
+    struct blocked_lots blocked_lots;
     struct id_table headings; /* the column names in the file's header */
     const char *path;
 

@@ -406,10 +406,9 @@ static bool take_level(struct stock_reader *reader, const struct location_column
         !take_on_hand(reader, sku, warehouse, &row, error) ||
         !take_conditions(reader, &row, error) || !take_as_of(reader, &row.as_of_ms, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
-        !take_policy(file, &row.policy, error)) {
+        !take_policy(file, &row.policy, error) || !unsellable_take(reader, sku, &row, error)) {
         return false;
     }
-    unsellable_take(reader, &row);
     if (reader->list->lots.columns.is_by_lot && !take_lot(reader, sku, warehouse, &row, error)) {
         return false;
     }

@@ -43,9 +43,23 @@ static bool is_expiry_of_units(struct bytes heading)
                                                  "*起", "*起始*", "*开始*", "*预警*"));
 }
 
-/* Returns what a column with this heading can show. */
-static enum unsellable_cause cause_of(struct bytes heading)
+static bool is_unread_lot(const struct stock_reader *reader, struct bytes heading)
 {
+    const struct table_column *column = &reader->layout->table.columns[STOCK_LOT];
+    bool is_lot = column_is_named(heading, column->name);
+    for (const char *const *alias = column->ranked; *alias != nullptr; alias++) {
+        is_lot = is_lot || column_is_named(heading, *alias);
+    }
+    return is_lot && !reader->list->lots.columns.is_by_lot &&
+           reader->import->blocked_lots != nullptr;
+}
+
+/* Returns what a column with this heading can show. */
+static enum unsellable_cause cause_of(const struct stock_reader *reader, struct bytes heading)
+{
+    if (is_unread_lot(reader, heading)) {
+        return UNSELLABLE_BLOCKED_LOT;
+    }
     if (column_matches(heading, COLUMN_NAMES("isinstock", "instock", "instock[?]"))) {
         return UNSELLABLE_OUT_OF_STOCK;
     }
@@ -55,25 +69,38 @@ static enum unsellable_cause cause_of(struct bytes heading)
     return is_expiry_of_units(heading) ? UNSELLABLE_EXPIRED : UNSELLABLE_NONE;
 }
 
-static void find_suspects(struct stock_reader *reader)
+/* Brings the suspects up to date. Returns false after reporting a failed call. */
+static bool find_suspects(struct stock_reader *reader)
 {
+    const struct import *import = reader->import;
     const struct table_file *file = reader->file;
+    struct unsellable_columns *columns = &reader->unsellable;
+    if (columns->is_started && columns->name_changes == table_file_name_changes(file)) {
+        return true;
+    }
+    columns->is_started = true;
+    columns->name_changes = table_file_name_changes(file);
     const struct lot_columns *lots = &reader->list->lots.columns;
     struct column_names names = table_file_names(file);
-    buffer_clear(&reader->unsellable.suspects);
+    buffer_clear(&columns->suspects);
     for (size_t i = 0; i < names.count; i++) {
         /* A file whose rows name no lot turns out to have totals, so its dates are not enforced. */
         bool is_tentative = lots->is_tentative &&
                             i == table_file_position(file, STOCK_LOT + (int)LOT_COLUMN_EXPIRES);
         if ((table_file_is_read(file, i) && !is_tentative) ||
-            column_is_ignored(&reader->import->form->choices, names.each[i])) {
+            column_is_ignored(&import->form->choices, names.each[i])) {
             continue;
         }
-        struct suspect suspect = {i, cause_of(names.each[i])};
+        struct suspect suspect = {i, cause_of(reader, names.each[i])};
         if (suspect.cause != UNSELLABLE_NONE) {
-            buffer_append(&reader->unsellable.suspects, &suspect, sizeof suspect);
+            buffer_append(&columns->suspects, &suspect, sizeof suspect);
+        }
+        if (suspect.cause == UNSELLABLE_BLOCKED_LOT &&
+            !blocked_lots_read(import->blocked_lots, import->cli, import->now_ms)) {
+            return false;
         }
     }
+    return true;
 }
 
 static bool is_blocked(struct bytes heading, struct bytes cell)
@@ -83,12 +110,16 @@ static bool is_blocked(struct bytes heading, struct bytes cell)
             column_is_named(heading, "recalled"));
 }
 
-static bool shows_unsellable(struct stock_reader *reader, const struct suspect *suspect)
+static bool shows_unsellable(struct stock_reader *reader, struct bytes sku,
+                             const struct suspect *suspect)
 {
     struct id_table *harmless = &reader->unsellable.harmless[suspect->cause == UNSELLABLE_EXPIRED];
     struct bytes cell = table_file_text_at(reader->file, suspect->position);
     struct bytes heading = table_file_names(reader->file).each[suspect->position];
     uint32_t found;
+    if (suspect->cause == UNSELLABLE_BLOCKED_LOT) {
+        return blocked_lots_has(reader->import->blocked_lots, sku, cell);
+    }
     if (suspect->cause == UNSELLABLE_OUT_OF_STOCK) {
         return column_matches(cell, COLUMN_NAMES("0", "n", "no", "false"));
     }
@@ -120,17 +151,12 @@ static void record(struct stock_reader *reader, struct stock_row *row, enum unse
 }
 
 /* Finds a cell that applies to all units of the row. */
-static struct suspect find_cause(struct stock_reader *reader)
+static struct suspect find_cause(struct stock_reader *reader, struct bytes sku)
 {
     struct unsellable_columns *columns = &reader->unsellable;
     const struct table_file *file = reader->file;
     if (reader->layout->is_out_of_stock != NULL && reader->layout->is_out_of_stock(file)) {
         return (struct suspect){table_file_position(file, STOCK_EXTRA), UNSELLABLE_OUT_OF_STOCK};
-    }
-    if (!columns->is_started || columns->name_changes != table_file_name_changes(file)) {
-        columns->is_started = true;
-        columns->name_changes = table_file_name_changes(file);
-        find_suspects(reader);
     }
     const struct suspect *suspects = (const void *)columns->suspects.data;
     size_t count = columns->suspects.len / sizeof *suspects;
@@ -139,7 +165,7 @@ static struct suspect find_cause(struct stock_reader *reader)
         count = 0;
     }
     for (size_t i = 0; i < count; i++) {
-        if (shows_unsellable(reader, &suspects[i])) {
+        if (shows_unsellable(reader, sku, &suspects[i])) {
             return suspects[i];
         }
     }
@@ -155,13 +181,10 @@ static bool is_earliest_expiry(const struct stock_reader *reader, struct suspect
                                        "*最早*", "*最近*"));
 }
 
-void unsellable_take(struct stock_reader *reader, struct stock_row *row)
+static void take_row(struct stock_reader *reader, struct bytes sku, struct stock_row *row)
 {
     const struct import *import = reader->import;
-    if (import->net.unsellable) {
-        return;
-    }
-    const struct suspect found = row->on_hand > 0 ? find_cause(reader) : (struct suspect){0};
+    const struct suspect found = row->on_hand > 0 ? find_cause(reader, sku) : (struct suspect){0};
     if (found.cause != UNSELLABLE_NONE && import->zero_unsellable) {
         noted_rows_add(&reader->zeroed, reader->file);
         row->on_hand = 0;
@@ -184,6 +207,19 @@ void unsellable_take(struct stock_reader *reader, struct stock_row *row)
             reader->file, damaged > 0 ? STOCK_DAMAGED : inspection_column(reader));
         record(reader, row, UNSELLABLE_MARKS, position, damaged + inspection);
     }
+}
+
+bool unsellable_take(struct stock_reader *reader, struct bytes sku, struct stock_row *row,
+                     struct error *error)
+{
+    if (reader->import->net.unsellable) {
+        return true;
+    }
+    if (!find_suspects(reader)) {
+        return error_refuse(error, ERROR_BROKEN, "cannot read the ledger's lots");
+    }
+    take_row(reader, sku, row);
+    return true;
 }
 
 void unsellable_merge(struct stock_row *sum, const struct stock_row *row)
@@ -265,6 +301,11 @@ static void offer_lots(const struct import *import, const struct stock_list *lis
         (cause == UNSELLABLE_BLOCKED && !has_lots)) {
         return;
     }
+    if (cause == UNSELLABLE_BLOCKED_LOT) {
+        remedies_add(remedies, "by-lot", nullptr);
+        buffer_printf(text, "; to keep them in their lot, use --by-lot");
+        return;
+    }
     const char *column = cause == UNSELLABLE_BLOCKED ? "recalled" : "expires";
     if (cause == UNSELLABLE_EXPIRED) { /* the console cannot import a recall */
         remedies_add_item(remedies, "map", column, heading);
@@ -279,7 +320,9 @@ void unsellable_describe(const struct import *import, const struct stock_list *l
     static const char *const kinds[] = {[UNSELLABLE_MARKS] = "damaged or in inspection",
                                         [UNSELLABLE_OUT_OF_STOCK] = "out of stock",
                                         [UNSELLABLE_EXPIRED] = "expired",
-                                        [UNSELLABLE_BLOCKED] = "blocked"};
+                                        [UNSELLABLE_BLOCKED] = "blocked",
+                                        [UNSELLABLE_BLOCKED_LOT] =
+                                            "part of a recalled or expired lot"};
     if (cause == UNSELLABLE_SUBTOTAL) {
         remedies_add(remedies, "keep-unassigned", NULL);
         error_set(text,

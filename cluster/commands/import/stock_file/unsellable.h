@@ -11,8 +11,10 @@
 
 #include "stock_reader.h"
 
-/* Sets row->unsellable, or applies --zero-unsellable. Call it after the quantities are read. */
-void unsellable_take(struct stock_reader *reader, struct stock_row *row);
+/* Sets row->unsellable, or applies --zero-unsellable. Call it after the quantities are read.
+ * Fails only if the ledger's lots cannot be read. */
+[[nodiscard]] bool unsellable_take(struct stock_reader *reader, struct bytes sku,
+                                   struct stock_row *row, struct error *error);
 void unsellable_merge(struct stock_row *sum, const struct stock_row *row);
 /* Flags a stock level whose row without a lot may be a subtotal. Returns true if it did. */
 bool unsellable_take_subtotal(const struct stock_reader *reader, struct stock_row *sum);
