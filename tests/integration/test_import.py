@@ -287,6 +287,24 @@ class Platforms(ImportCase):
             "Title,URL handle,SKU,Inventory tracker,Inventory quantity\nHat,hat,HAT,shopify,2\n", {"HAT": 2}
         )
 
+    def test_one_sku_in_several_units(self) -> None:
+        for content, options in (
+            ("sku,on_hand,Unit\nROPE,5,pcs\nROPE,20,m\n", ()),
+            ("sku,on_hand,Unit\nROPE,5,pcs\nROPE,20,m\n", ("--sum-duplicates",)),
+            ("sku,warehouse,on_hand,UoM\nROPE,1,5,EA\nROPE,1,20,Metres\n", ("--sum-duplicates",)),
+            ("sku,warehouse,on_hand,单位\nROPE,1,5,件\nROPE,2,20,桶\n", ("--as-of", "now")),
+            ("sku,lot,expires,on_hand,unit\nROPE,A,2099-01-31,5,roll\nROPE,B,2099-01-31,20,m\n", ()),
+        ):
+            messages = self.assert_stops(content, 'line 3: sku "ROPE" has rows with different units', *options)
+            self.assertIn("different SKUs", messages)
+            self.assertNotRegex(messages, "--map|--ignore|--sum")
+        rows = "A,1,5,pcs,\nA,2,1,EA,\nA,3,2,,\nA,4,7,m,2026-01-01\nB,1,20,m,\n"
+        self.assert_imports("sku,warehouse,on_hand,Unit,deleted_at\n" + rows, {"A": 5, "A@2": 1, "A@3": 2, "B": 20})
+        stores = "sku,on_hand,Unit\nC,1,North\nC,2,South\n"
+        self.assert_stops(stores, '--map warehouse="Unit"', "--sum-duplicates")
+        sized = "sku,on_hand,Unit\nD,5,pcs\nD,20,m\n"
+        self.assert_imports(sized, {"D-pcs": 5, "D-m": 20}, "--map", "sku=sku+Unit")
+
     def test_magento(self) -> None:
         sources = "source_code,sku,status,quantity\nnorth,MUG,1,12.0000\nsouth,MUG,0,7.0000\n"
         messages = self.assert_stops(sources, '--location "north=NUMBER,south=NUMBER"')

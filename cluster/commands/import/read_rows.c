@@ -12,6 +12,7 @@
 
 #include "base/limits.h"
 #include "column_survey.h"
+#include "commands/import/guards/mixed_units.h"
 #include "commands/import/guards/total_rows.h"
 #include "files/exported_cell.h"
 #include "import.h"
@@ -183,8 +184,10 @@ struct reading_state {
     size_t quantity_column;
     size_t warehouse_column;
     size_t exported_column;
+    size_t deleted_column;
     bool may_have_totals;
     struct unread_columns unread;
+    struct mixed_units units;
     struct total_rows totals;
     struct column_survey *survey;
     struct noted_rows skipped_by_option;
@@ -211,6 +214,7 @@ static void begin_reading(struct reading_state *state)
     state->quantity_column = quantity_column_of(layout);
     state->warehouse_column = layout_column(layout, "warehouse");
     state->exported_column = layout_column(layout, "exported");
+    state->deleted_column = layout_column(layout, "deleted_at");
     state->may_have_totals =
         (layout->kind == FILE_STOCK || layout->kind == FILE_COUNT) && !form->exact_ids;
     state->totals = (struct total_rows){.sku_column = state->sku_column,
@@ -319,6 +323,19 @@ static bool is_exported_row(const struct reading_state *state)
            cell_is_exported(table_file_text(state->file, state->exported_column));
 }
 
+static bool check_unit(struct reading_state *state, struct error *error)
+{
+    const struct table_file *file = state->file;
+    bool has_units = state->sku_column != TABLE_NO_CELL && !lacks_sku(state) &&
+                     state->quantity_column != TABLE_NO_CELL &&
+                     table_file_text(file, state->quantity_column).len > 0;
+    bool is_deleted = state->deleted_column != TABLE_NO_CELL &&
+                      cell_is_set(table_file_text(file, state->deleted_column));
+    return !has_units || is_deleted ||
+           mixed_units_check(&state->units, file, &state->import->form->choices, state->sku_column,
+                             error);
+}
+
 static bool take_row(struct reading_state *state, struct error *error)
 {
     const struct table_file *file = state->file;
@@ -329,6 +346,9 @@ static bool take_row(struct reading_state *state, struct error *error)
     }
     if (!unread_columns_check(&state->unread, file, &state->import->form->choices, error)) {
         return stop_reading(error);
+    }
+    if (!check_unit(state, error)) {
+        return false;
     }
     if (!reader->take(reader->user, file, error)) {
         offer_to_skip(state, error);
@@ -449,6 +469,7 @@ bool import_read_rows_with(const struct import *import, struct table_file *file,
                           "skipped, because the row has no quantity");
     }
     unread_columns_free(&state.unread);
+    mixed_units_free(&state.units);
     total_rows_free(&state.totals);
     column_survey_free(state.survey);
     return line_errors->count == 0;
