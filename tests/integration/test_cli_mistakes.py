@@ -10,6 +10,7 @@ from unittest import mock
 
 import harness
 from import_case import DONE, REFUSED, USAGE, ImportCase
+from read_relay import ReadRelay
 from secured_node import SecuredNode
 
 sys.path.append(str(harness.SOURCES / "tests" / "manual"))
@@ -157,6 +158,46 @@ class UnusedWarehouseInBatch(UnusedWarehouse):
         self.refused(self.batch_of("order sell other A=1", "order confirm o", deduct), ":3: --warehouse")
         self.warned(self.batch_of("order release o A=1", deduct), "the whole order")
         self.assertEqual(self.levels(), {"A": 100, "B@2": 98})
+
+
+class Retirement(MistakeCase):
+    def setUp(self):
+        super().setUp()
+        self.batch("stock set A 20 --warehouse 2", "stock set A 30 --warehouse 3", "stock set AB 1")
+
+    def test_a_sku_in_several_warehouses(self):
+        self.refused(self.batch_of("stock retire A"), "--warehouse")
+        self.refused("stock retire B -o json", "on sale in warehouse 2")
+        self.quiet("stock retire A --warehouse 2")
+        message = self.refused("stock retire A --request-id r", "on sale in warehouse 3")
+        command = re.search(r"run: holdfast (.*)", message)[1] + " --request-id r"
+        self.assertRegex(self.quiet(command), r"^OK, retired in all warehouses\nSKU.*\n(A .*retired\n){3}$")
+        self.assertEqual(self.levels(), {"AB": 1, "B@2": 100})
+        listed = self.json_lines("stock", "list", "--include-retired")
+        self.assertEqual([each["retired"] for each in listed], [True, True, True, False, False])
+        self.assertEqual([each["replayed"] for each in self.json_lines(*command.split())], [True] * 3)
+
+    def test_a_sku_that_is_on_sale_only_in_the_default_warehouse(self):
+        self.batch("stock retire A --warehouse 2", "stock retire A --warehouse 3")
+        self.quiet("stock retire A")
+        self.quiet("stock retire AB --request-id r")
+        self.assertEqual(self.levels(), {"B@2": 100})
+        self.do("stock set B 1")
+        self.quiet("stock retire B --warehouse 1")
+
+    def test_what_all_warehouses_refuses(self):
+        self.refused("stock retire A --all-warehouses --warehouse 2", "cannot be used together")
+        self.refused(self.batch_of("stock retire A --all-warehouses"), "cannot be used in a batch")
+        self.assertIn("SKU_NOT_FOUND", self.do("stock retire NONE --all-warehouses", REFUSED).stderr)
+
+    def test_a_stock_level_is_created_meanwhile(self):
+        relay = ReadRelay(self, self.endpoints, "SumStock")
+        relay.after_read.append(lambda: self.do("stock set A 5 --warehouse 4"))
+        run = harness.holdfast("stock", "retire", "A", "--all-warehouses", endpoints=relay.address)
+        self.assertEqual(run.returncode, REFUSED)
+        self.assertIn("gone on sale in warehouse 4", run.stderr)
+        self.quiet("stock retire A --all-warehouses")
+        self.assertEqual(self.levels(), {"AB": 1, "B@2": 100})
 
 
 class Files(MistakeCase):
@@ -384,6 +425,14 @@ class ScopedUser(MistakeCase):
         self.assertEqual(self.node.denied_calls(), {})
         self.assertIn("specify the lines", self.do("order release both --warehouse 2", DENIED).stderr)
         self.assertEqual(self.levels("reserved"), {"A@2": 0, "B@2": 2})
+
+    def test_retiring_in_warehouses_outside_the_scope(self):
+        self.do("stock set B 1")
+        self.use_role("stock@1")
+        self.do("stock retire B --all-warehouses", DENIED)
+        self.assertEqual(self.levels(), {"A": 100, "B": 1})
+        self.assertIn("cannot check the command", self.do("stock retire A").stderr)
+        self.quiet("stock retire B --warehouse 1")
 
     def test_names_outside_the_scope(self):
         self.use_role("read@2")

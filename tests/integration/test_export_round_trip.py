@@ -193,7 +193,9 @@ class RoundTrip(CommandCase):
         source.do(
             "stock set SAFE 5", "order reserve a SAFE=2", "order reserve b SAFE=2", "stock policy SAFE --safety-stock 3"
         )
-        source.do("stock set OLD 5", "order reserve c OLD=2", "transfer ship t OLD=1 --to 3", "stock retire OLD")
+        source.do(
+            "stock set OLD 5", "order reserve c OLD=2", "transfer ship t OLD=1 --to 3", "stock retire OLD --warehouse 1"
+        )
         source.do(
             "stock set SHORT 5",
             "order reserve d SHORT=3 --confirm",
@@ -220,7 +222,7 @@ class RoundTrip(CommandCase):
 
     def test_an_edited_export_leaves_retired_levels_retired(self) -> None:
         ledger = Ledger(self)
-        ledger.do("stock set OLD 5", "stock retire OLD")
+        ledger.do("stock set OLD 5", "stock retire OLD --warehouse 1")
         changes = ledger.read("stock", "history")
         (done,) = ledger.read("import", ledger.export()["stock"], "--overwrite")
         self.assertEqual((done["unchanged"], ledger.read("stock", "history")), (1, changes))
@@ -260,7 +262,7 @@ class RoundTrip(CommandCase):
         source.do("stock set A 9", "stock mark A 5 --as damaged", "transfer ship t A=2 --to 2 --from damaged")
         source.do("stock set B 3", "stock mark B 3 --as inspection", "transfer ship u B=3 --to 2 --from inspection")
         source.do("stock set C 5", "stock mark C 3 --as damaged", "order reserve o C=2")
-        source.do("transfer ship v C=3 --to 2 --from damaged", "stock retire C")
+        source.do("transfer ship v C=3 --to 2 --from damaged", "stock retire C --warehouse 1")
         target = self.copy(source)
         target.do("transfer receive t", "transfer receive u")
         arrived = [each for each in target.read("export", "stock", "--warehouse", 2) if each["on_hand"] > 0]

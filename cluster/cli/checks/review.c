@@ -4,6 +4,7 @@
 #include "cancellation.h"
 #include "partial_lots.h"
 #include "recalled_lots.h"
+#include "retirement.h"
 #include "transfers.h"
 
 static bool is_confirmed;
@@ -26,7 +27,7 @@ bool review_request(struct cli *cli, const hf_request *request, const char **obj
         bool can_be_confirmed;
     } checks[] = {
         {check_partial_lots, false},      {check_lost_reason, false},  {check_cancellation, true},
-        {check_reused_transfer_id, true}, {check_recalled_lots, true},
+        {check_reused_transfer_id, true}, {check_recalled_lots, true}, {check_retirement, false},
     };
     struct subject subject = subject_of(cli, request);
     for (size_t i = 0; i < sizeof checks / sizeof *checks && !subject.has_failed; i++) {

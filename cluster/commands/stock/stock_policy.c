@@ -1,6 +1,6 @@
 /*
- * stock_policy.c - `holdfast stock policy` and `holdfast stock retire`. A stock level's policy
- * consists of its safety stock, low-stock threshold, backorder limit and rules for lots.
+ * stock_policy.c - `holdfast stock policy`. A stock level's policy consists of its safety stock,
+ * low-stock threshold, backorder limit and rules for lots.
  */
 #include "cli/subcommand.h"
 
@@ -52,18 +52,4 @@ const struct subcommand stock_policy_subcommand = {
     .id = {"the SKU", &request.command.sku},
     .check = check_policy,
     .sends = HF_SET_POLICY,
-};
-
-const struct subcommand stock_retire_subcommand = {
-    .name = "stock retire",
-    .title = "Stop selling a SKU in a warehouse",
-    .operands = "SKU",
-    .summary = "Retire a SKU in a warehouse, so that it is no longer sold there.",
-    .details = "Existing holds remain valid. Lists omit a retired stock level, but stock get "
-               "and stock history still show it. To reactivate it, use stock set.",
-    .examples = "holdfast stock retire apple --warehouse 2\n",
-    .options = OPTIONS(
-        WAREHOUSE_OPTION("warehouse", &request.command.warehouse, "Warehouse (default: 1)")),
-    .id = {"the SKU", &request.command.sku},
-    .sends = HF_RETIRE_SKU,
 };

@@ -298,6 +298,7 @@ const struct subcommand stock_list_subcommand = {
                     .excludes = "overcommitted"),
         FLAG_OPTION("overcommitted", &filter.overcommitted_only,
                     "Show only stock with more units reserved than on hand"),
+        FLAG_OPTION("include-retired", &filter.retired_too, "Also show retired stock levels"),
         ID_OPTION("sku-prefix", &filter.sku_prefix, "TEXT", "Show only SKUs with this prefix"),
         WAREHOUSE_OPTION("warehouse", &filter.warehouse, "Show only this warehouse (default: all)"),
         AT_OPTION),
