@@ -274,7 +274,7 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
         warn_about_damage(cli, command, result, message->stock);
     }
     if (command->kind == HF_DEDUCT && result->verdict == HF_QUANTITY_EXCEEDS_OPEN &&
-        result->failed_line_count > 0 && result->failed_lines[0].available == 0) {
+        result->failed_line_count > 0) {
         warn_about_other_warehouse(cli, command->order_id, &result->failed_lines[0]);
     }
     if ((request->source_count > 1 || request->pool != NULL) && result->failed_line_count > 0 &&

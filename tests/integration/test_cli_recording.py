@@ -538,6 +538,29 @@ class Recording(CommandCase):
         self.assert_stock(1, on_hand=0)
         self.assert_stock(2, on_hand=5, reserved=0)
 
+    def test_shipping_a_split_order_from_one_warehouse(self) -> None:
+        self.given("stock set A 5", "stock set A 5 --warehouse 2", "order reserve #o A=2@1 A=3@2")
+        warning = self.cli("order deduct #o A=5@1", REFUSED).stderr
+        self.given(warning.split("again: holdfast ")[1], "order deduct #o A=5@1")
+        self.assert_stock(2, on_hand=5, reserved=0)
+
+    def test_the_advice_for_an_order_from_several_warehouses(self) -> None:
+        self.given(*(f"stock set A 100 --warehouse {warehouse}" for warehouse in (1, 2, 3)))
+        for number, (first, command, refused, kept, advice) in enumerate(
+            (
+                ("sell #0 A=4@2 A=3@3", "return", "A=6", "", "A=4@2 A=2@3"),
+                ("sell #1 A=4@1 A=3@3", "return", "A=6", "", "A=4@1 A=2@3"),
+                ("sell #2 A=4@2 A=3@3", "return", "A=9", "", "A=4@2 A=3@3"),
+                ("reserve #3 A=4@2 A=3@3", "release", "A=3", "A=3@2", "A=1@2 A=2@3"),
+                ("reserve #4 A=4@2", "deduct", "A=3", "", "A=3@2"),
+            )
+        ):
+            self.given(f"order {first}")
+            output = self.cli(f"order {command} #{number} {refused} {kept}", REFUSED).stdout
+            self.assert_prints(output, f"in place of the line, write {advice} (")
+            self.given(f"order {command} #{number} {advice} {kept}")
+        self.assertNotIn("in place of", self.cli("order deduct #4 A=2@2", REFUSED).stdout)
+
     def test_completion(self) -> None:
         for words, offered in (
             (("order", "sell", "--for"), "--force"),

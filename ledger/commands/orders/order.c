@@ -24,6 +24,7 @@
 #include "commands/command_lines.h"
 #include "commands/guard.h"
 #include "commands/lots/order_lots.h"
+#include "commands/orders/other_warehouses.h"
 #include "commands/stock/movement.h"
 #include "records/purge_row.h"
 #include "records/store_access.h"
@@ -546,28 +547,6 @@ bool ledger_order_has_units(const struct order_record *order, line_units units)
     return false;
 }
 
-/* Sets a message that names another warehouse in which the order has the line's SKU, if there is
- * one. Called when the order has no matching units in the line's warehouse. */
-static void explain_warehouse(const struct order_context *context, const struct summed_line *line,
-                              line_units units)
-{
-    const struct order_record *order = &context->order->record;
-    struct ledger *ledger = context->ledger;
-    for (uint32_t i = 0; i < order->line_count; i++) {
-        const struct order_line *other = &order->lines[i];
-        if (units(other) > 0 && bytes_equal(other->sku, line->sku)) {
-            snprintf(ledger->message, sizeof ledger->message,
-                     "the order has %.*s in warehouse %" PRIu32 ", not in warehouse %" PRIu32
-                     "; name that warehouse in the line: %.*s=%" PRId64 "@%" PRIu32,
-                     (int)line->sku.len, (const char *)line->sku.data, other->warehouse,
-                     line->warehouse, (int)line->sku.len, (const char *)line->sku.data,
-                     line->quantity, other->warehouse);
-            context->result->message = ledger->message;
-            return;
-        }
-    }
-}
-
 void ledger_select_units(struct order_context *context, line_units units)
 {
     struct line_set *lines = ledger_command_lines(context->ledger, context->command);
@@ -585,8 +564,8 @@ void ledger_select_units(struct order_context *context, line_units units)
                 first_short == NULL || line->first < first_short->first ? line : first_short;
         }
     }
-    if (first_short != NULL && first_short->available == 0) {
-        explain_warehouse(context, first_short, units);
+    if (first_short != NULL) {
+        ledger_explain_other_warehouses(context, first_short, units);
     }
     if (lines->count == 0) {
         ledger_select_all_units(context, units);
