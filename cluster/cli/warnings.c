@@ -58,49 +58,6 @@ void warn_about_options(const struct cli *cli)
     }
 }
 
-/* ---- order reserve, order sell ---- */
-
-void warn_about_shortages(struct cli *cli, const hf_v1_check_stock_response *check)
-{
-    stdout_flush();
-    for (size_t i = 0; i < check->shortages_count && i < LEVELS_SHOWN; i++) {
-        const hf_v1_shortage *shortage = check->shortages[i];
-        char available[READABLE_BYTES];
-        char requested[READABLE_BYTES];
-        cli_note(cli, "%s: an order can get %s of %s from these warehouses", shortage->sku,
-                 readable_number(shortage->available, available),
-                 readable_number(shortage->requested, requested));
-    }
-    if (check->shortages_count > LEVELS_SHOWN) {
-        cli_note(cli, "%zu more SKUs are short; `holdfast stock check -o json` lists all",
-                 check->shortages_count - LEVELS_SHOWN);
-    }
-}
-
-/* Repeats a new order that several warehouses refused as a CheckStock, which reports shortages. */
-static void warn_about_refused_order(struct cli *cli, const hf_request *request)
-{
-    const hf_v1_check_stock_request check = {
-        .size = sizeof check,
-        .lines = request->command.lines,
-        .lines_count = request->command.line_count,
-        .replaces = request->replaces,
-        .allow_backorder = request->allow_backorder,
-        .sources = request->sources,
-        .sources_count = request->source_count,
-        .split = request->split,
-        .split_lines = request->split_lines || request->fill == HF_V1_FILL_UNITS,
-        .channel = request->channel,
-        .pool = request->pool,
-        .purchase_limits = request->purchase_limits,
-        .purchase_limits_count = request->purchase_limits_count};
-    hf_v1_check_stock_response *reply;
-    if (CLI_CALL(cli, hf_v1_check_stock(cli->client, &check, NULL, &reply)) == HF_OK) {
-        warn_about_shortages(cli, reply);
-    }
-    hf_free(reply);
-}
-
 /* ---- order deduct ---- */
 
 static const hf_order_line *find_hold_elsewhere(const hf_order *order, const hf_failed_line *line)
@@ -276,11 +233,6 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
     if (command->kind == HF_DEDUCT && result->verdict == HF_QUANTITY_EXCEEDS_OPEN &&
         result->failed_line_count > 0) {
         warn_about_other_warehouse(cli, command->order_id, &result->failed_lines[0]);
-    }
-    if ((request->source_count > 1 || request->pool != NULL) && result->failed_line_count > 0 &&
-        result->order_state == HF_STATE_NONE &&
-        (command->kind == HF_RESERVE || command->kind == HF_DEDUCT_NOW)) {
-        warn_about_refused_order(cli, request);
     }
     if (result->verdict != HF_OK) {
         return;

@@ -22,7 +22,4 @@ void warn_about_minutes(const struct cli *cli, const char *name, const char *dur
 void warn_about_result(struct cli *cli, const hf_request *request, const hf_result *result,
                        const hf_v1_command_result *message);
 
-/* Prints how many units of each SKU can be had, because a failed line shows only one warehouse. */
-void warn_about_shortages(struct cli *cli, const hf_v1_check_stock_response *check);
-
 #endif

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """The command line refuses what would change the wrong thing, and warns about other probable mistakes."""
 
+import datetime
 import re
 import shlex
 import subprocess
@@ -198,6 +199,48 @@ class Retirement(MistakeCase):
         self.assertIn("gone on sale in warehouse 4", run.stderr)
         self.quiet("stock retire A --all-warehouses")
         self.assertEqual(self.levels(), {"AB": 1, "B@2": 100})
+
+
+class Pool(MistakeCase):
+    """Warehouse 1 has 2 of POT and 100 of A. Warehouse 2 has 3 of POT and 100 of B."""
+
+    def setUp(self):
+        super().setUp()
+        self.batch("stock set POT 2", "stock set POT 3 --warehouse 2", "pool put all 1,2")
+
+    def refusals(self, lines):
+        """Yields the first line of each command's output, and its table rows."""
+        order = f"o {lines} --pool all"
+        for command in (f"order reserve {order}", f"order sell {order}", f"stock check {lines} --sources 1,2", None):
+            run = self.do(command or self.batch_of(f"order reserve {order}"), REFUSED)
+            first, *rows = run.stdout.splitlines()
+            self.assertNotIn("does not exist", first)
+            yield first, [row.split() for row in rows if not row.startswith(("SKU", "nothing"))]
+
+    def test_only_the_shortage_is_named(self):
+        for lines, available in (("POT=9 B=1", "3"), ("B=1 POT=9", "3"), ("B=1 POT=9 --split-lines", "5")):
+            for first, rows in self.refusals(lines):
+                self.assertEqual(rows, [["POT", "9", available]])
+                self.assertNotIn("--split", first)
+
+    def test_the_split_that_works_is_suggested(self):
+        for lines, option, expected in (
+            ("A=1 B=1", "--split", []),
+            ("B=1 POT=4", "--split-lines", [["POT", "4", "3"]]),
+        ):
+            for first, rows in self.refusals(lines):
+                self.assertEqual((re.findall(r"--split\S*", first), rows), ([option], expected))
+            self.quiet(f"stock check {lines} --pool all {option}")
+
+    def test_a_line_that_names_its_warehouse(self):
+        for first, rows in self.refusals("POT=3@1 B=1"):
+            self.assertEqual(rows, [["POT", "1", "3", "2", "INSUFFICIENT_STOCK"]])
+            self.assertNotIn("--split", first)
+
+    def test_a_purchase_limit(self):
+        until = datetime.datetime.now(datetime.UTC).date() + datetime.timedelta(days=9)
+        for _, rows in self.refusals(f"POT=2 --limit c=1 --limit-until {until}"):
+            self.assertEqual(rows, [["POT", "1", "2", "1", "LIMIT_EXCEEDED"]])
 
 
 class Files(MistakeCase):

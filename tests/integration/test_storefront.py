@@ -157,7 +157,7 @@ class Storefront(AccessCase):
             self.assertEqual(found, [(self.sku, 111, units)])
         for command in ("stock check", "order reserve {sku}", "order sell {sku}"):
             output = self.holdfast(command + " {sku}=61 --pool {sku} --split-lines", REFUSED)
-            self.assertIn("an order can get 60 of 61", output)
+            self.assertRegex(output, r"together have too little stock.* AVAILABLE \S+ 61 60")
 
     def test_the_command_line_adds_up_repeated_warehouses_and_names_its_limit(self):
         self.send("SetStock", sku=self.sku, warehouse=2, on_hand=7)

@@ -15,6 +15,7 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 #include "output/tabulate_lots.h"
+#include "shortages.h"
 
 /* Prints the stock levels that a transfer created in the destination warehouse, to reveal typos.
  * This is only a hint, so nothing is printed if the lookup fails. */
@@ -134,7 +135,7 @@ void change_print_line_table(const char *const *headings, const hf_v1_line *cons
     table_end(&table);
 }
 
-void change_print_lines(const hf_request *request, const hf_v1_command_result *message)
+static void print_lines(const hf_request *request, const hf_v1_command_result *message)
 {
     print_failed_lines(request, message);
     change_print_line_table(placed_line_headings, message->placed_lines,
@@ -144,19 +145,56 @@ void change_print_lines(const hf_request *request, const hf_v1_command_result *m
     print_result_lots(message);
 }
 
+/* The ledger's message is about its first failed line. It is kept only if that line is a cause, and
+ * if it says more than the verdict. */
+static void print_shortages(struct cli *cli, struct buffer *line, const hf_request *request,
+                            const hf_result *result, const hf_v1_command_result *message,
+                            const struct shortages *shortages)
+{
+    bool keeps_message = shortages_confirm(shortages, message->failed_lines[0]) &&
+                         strcmp(result->message, hf_verdict_text(HF_INSUFFICIENT_STOCK)) != 0;
+    hf_result shown = *result;
+    hf_v1_command_result shown_message = *message;
+    struct buffer cause = {};
+    shortages_describe(shortages, cli, &cause);
+    buffer_append(&cause, "", 1);
+    shown.failed_line_count = 0;
+    shown.message = shown_message.message =
+        keeps_message ? result->message : (const char *)cause.data;
+    change_append_outcome(line, request, &shown, &shown_message);
+    if (keeps_message && result->verdict != HF_LIMIT_EXCEEDED) {
+        buffer_printf(line, "; %s", (const char *)cause.data);
+    }
+    cli_print_line(line);
+    shortages_print(shortages);
+    buffer_free(&cause);
+}
+
+void change_print_outcome(struct cli *cli, struct buffer *line, const hf_request *request,
+                          const hf_result *result, const hf_v1_command_result *message)
+{
+    struct shortages shortages;
+    if (shortages_find(&shortages, cli, request, result)) {
+        print_shortages(cli, line, request, result, message, &shortages);
+        hf_free(shortages.reply);
+        return;
+    }
+    change_append_outcome(line, request, result, message);
+    if (request->command.kind == HF_OPEN_COUNT && result->verdict == HF_OK &&
+        message->count != NULL && message->count->lines == 0) {
+        append_skus_to_count(line, cli, request->count_id);
+    }
+    cli_print_line(line);
+    print_lines(request, message);
+}
+
 static void print_table(struct cli *cli, const hf_request *request, const hf_result *result)
 {
     struct table table;
     struct buffer line = {0};
     const hf_v1_command_result *message = hf_result_message(result);
-    change_append_outcome(&line, request, result, message);
-    if (request->command.kind == HF_OPEN_COUNT && result->verdict == HF_OK &&
-        message->count != NULL && message->count->lines == 0) {
-        append_skus_to_count(&line, cli, request->count_id);
-    }
-    cli_print_line(&line);
+    change_print_outcome(cli, &line, request, result, message);
     buffer_free(&line);
-    change_print_lines(request, message);
     if (request->fill != HF_V1_FILL_ALL && message->placed_lines_count > 0) {
         print_dropped_units(&request->command, message);
     }

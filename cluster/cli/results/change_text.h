@@ -5,7 +5,7 @@
 #include "cli/cli.h"
 
 /* Appends the verdict and a description of the outcome, without a newline. Print this text before
- * calling change_print_lines. */
+ * the tables of lines. */
 void change_append_outcome(struct buffer *line, const hf_request *request, const hf_result *result,
                            const hf_v1_command_result *message);
 /* Appends the ledger's message about a count submission, and replaces the names of API fields with

@@ -16,7 +16,6 @@
 #include "base/text_reader.h"
 #include "cli/checks/review.h"
 #include "cli/results/change_output.h"
-#include "cli/results/change_text.h"
 #include "cli/subcommand.h"
 #include "cli/subcommand_table.h"
 #include "cli/warnings.h"
@@ -250,9 +249,8 @@ static void print_table(const struct batch *batch, const hf_results *results)
             continue;
         }
         buffer_printf(&line, "line %" PRIu32 ": ", batch->lines[i]);
-        change_append_outcome(&line, &batch->requests[i], result, hf_result_message_at(results, i));
-        cli_print_line(&line);
-        change_print_lines(&batch->requests[i], hf_result_message_at(results, i));
+        change_print_outcome(batch->cli, &line, &batch->requests[i], result,
+                             hf_result_message_at(results, i));
         warn_about_result(batch->cli, &batch->requests[i], result,
                           hf_result_message_at(results, i));
     }

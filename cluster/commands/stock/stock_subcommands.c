@@ -12,9 +12,9 @@
 #include "cli/hint.h"
 #include "cli/moment.h"
 #include "cli/results/change_output.h"
+#include "cli/results/shortages.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
-#include "cli/warnings.h"
 #include "commands/allocation/limit_options.h"
 #include "net_figure.h"
 #include "output/render.h"
@@ -317,7 +317,7 @@ static bool resolve_check_options(struct cli *cli)
     return limit_options_apply(cli, &limits, &request) && resolve_sources(cli);
 }
 
-static void print_availability(struct cli *cli, const hf_v1_check_stock_response *availability)
+static void print_availability(struct cli *cli, hf_v1_check_stock_response *availability)
 {
     if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_check_stock_response, availability);
@@ -333,15 +333,21 @@ static void print_availability(struct cli *cli, const hf_v1_check_stock_response
                                 availability->placed_lines_count);
         return;
     }
+    if (has_choice_of_warehouses(&check)) {
+        const struct shortages shortages = {check, availability};
+        struct buffer line = {};
+        shortages_describe(&shortages, cli, &line);
+        cli_print_line(&line);
+        buffer_free(&line);
+        shortages_print(&shortages);
+        return;
+    }
     struct table table;
     table_begin(&table, stdout, failed_line_headings);
     for (size_t i = 0; i < availability->failed_lines_count; i++) {
         tabulate_failed_line(&table, availability->failed_lines[i]);
     }
     table_end(&table);
-    if (check.sources_count > 1 || check.pool != NULL) {
-        warn_about_shortages(cli, availability);
-    }
 }
 
 static void run_check(struct cli *cli)

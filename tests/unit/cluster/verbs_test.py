@@ -254,11 +254,8 @@ class Changes(unittest.TestCase):
 
     def test_sources(self):
         words = ("order", "reserve", "o", "sku-000002=5", "--sources", "2,1")
-        told = b"; use --split to allow a different warehouse for each line, or --split-lines to also divide a line\n"
-        self.assertIn(told, holdfast(*words, "sku-000005=1", STAND_IN_STOCKS="9").stdout)
-        told = b"; no warehouse in --sources has enough stock (the first is shown); use --split-lines to divide a line among them\n"
-        for more in ((), ("sku-000005=1", "--split")):
-            self.assertIn(told, holdfast(*words, *more, STAND_IN_STOCKS="9").stdout)
+        for more in ((), ("sku-000005=1",), ("sku-000005=1", "--split")):
+            self.assertRegex(holdfast(*words, *more, STAND_IN_STOCKS="9").stdout, rb"no warehouse in --sources has enough stock .*\n.*\nsku-000002 +5 +2\n$")
         result = holdfast(*words, "--warehouse", "2", STAND_IN_STOCKS="9")
         self.assertEqual((result.returncode, result.stdout), (2, b""))
         self.assertIn(b"--warehouse and --sources cannot be used together", result.stderr)
