@@ -9,6 +9,7 @@
 
 #include "base/probe.h"
 #include "cli/checks/review.h"
+#include "cli/previous_release.h"
 #include "cli/results/change_output.h"
 
 struct change_outcome change_run_request(struct cli *cli, hf_request *request)
@@ -25,6 +26,7 @@ struct change_outcome change_run_request(struct cli *cli, hf_request *request)
     if (!cli_connect(cli)) {
         return outcome;
     }
+    request_drop_new_flags(cli, request);
     request->command.request_id = cli->request_id;
     if (objection != NULL) {
         request->command.requested_at_ms = PROBE_TIME_MS;

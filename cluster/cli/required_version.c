@@ -1,6 +1,7 @@
 /* required_version.c - see required_version.h. */
 #include "required_version.h"
 
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/limits.h"
@@ -13,20 +14,29 @@
 /* A short timeout, so that an unresponsive node does not prevent querying the others. */
 #define STATUS_TIMEOUT_MS 2000
 
-/* Returns the highest version that an endpoint reports, because a node may lag, or 0. */
-static unsigned reported_version(struct cli *cli, const struct endpoints *endpoints)
+struct ledger_versions cli_read_ledger_versions(struct cli *cli, unsigned wanted)
 {
-    unsigned version = 0;
+    struct ledger_versions versions = {};
+    struct endpoints endpoints;
+    if (!cli_split_endpoints(cli, &endpoints)) {
+        return versions;
+    }
     const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
-    for (size_t i = 0; i < endpoints->count && version < RELEASED_LEDGER_VERSION; i++) {
+    for (size_t i = 0; i < endpoints.count && versions.current < wanted; i++) {
         hf_status *status;
-        if (hf_get_status(cli->client, endpoints->each[i], &options, &status) == HF_OK &&
-            status->ledger_version > version) {
-            version = status->ledger_version;
+        if (hf_get_status(cli->client, endpoints.each[i], &options, &status) == HF_OK) {
+            versions.current = MAX(versions.current, status->ledger_version);
+            versions.ready = MAX(versions.ready, status->ledger_version_ready);
         }
         hf_free(status);
     }
-    return version;
+    endpoints_free(&endpoints);
+    return versions;
+}
+
+static unsigned reported_version(struct cli *cli)
+{
+    return cli_read_ledger_versions(cli, RELEASED_LEDGER_VERSION).current;
 }
 
 static bool await_leader(struct cli *cli)
@@ -41,13 +51,12 @@ static bool await_leader(struct cli *cli)
     return is_answered;
 }
 
-static bool await_version(struct cli *cli, const struct endpoints *endpoints)
+static bool await_version(struct cli *cli)
 {
     const struct timespec pause = {.tv_nsec = RAISE_POLL_MS * 1000000L};
     uint64_t until_ns = clock_now_ns() + RAISE_WAIT_MS * UINT64_C(1000000);
     unsigned version;
-    while ((version = reported_version(cli, endpoints)) == INITIAL_VERSION &&
-           clock_now_ns() < until_ns) {
+    while ((version = reported_version(cli)) == INITIAL_VERSION && clock_now_ns() < until_ns) {
         nanosleep(&pause, NULL);
     }
     /* If no node reports a version, the ledger still refuses the fields that it lacks. */
@@ -61,12 +70,6 @@ static bool await_version(struct cli *cli, const struct endpoints *endpoints)
 
 bool cli_require_ledger_version(struct cli *cli)
 {
-    struct endpoints endpoints;
-    if (!cli_connect(cli) || !cli_split_endpoints(cli, &endpoints)) {
-        return false;
-    }
-    bool good = reported_version(cli, &endpoints) >= RELEASED_LEDGER_VERSION ||
-                (await_leader(cli) && await_version(cli, &endpoints));
-    endpoints_free(&endpoints);
-    return good;
+    return cli_connect(cli) && (reported_version(cli) >= RELEASED_LEDGER_VERSION ||
+                                (await_leader(cli) && await_version(cli)));
 }

@@ -69,12 +69,21 @@ class Pasting(ImportCase):
     def test_a_lot_that_resembles_a_recalled_one(self):
         for name in NAMES:
             self.do("stock set --lot L$1", name, 5)
-            self.do("stock adjust --reason RECEIVE --lot L$-1", name, 2)
-            self.do("order sell --lot L$-1", name, f"{name}=2")
+            self.do("stock adjust --reason RECEIVE --lot L$-1", name, 3)
+            self.do("order sell --lot L$-1", name, f"{name}=3")
             self.do("lot block", name, "L$1")
-            self.paste(self.do("order return", name, f"{name}=1", status=USAGE), "lot block", name, "L$-1")
+            self.paste(self.do("order return", name, f"{name}=1"), "lot block", name, "L$-1")
             self.paste(self.do("order return --lot L$-1=1", name, status=USAGE), "order return", name)
-            self.assertEqual(self.levels("blocked")[name], 6)
+            self.assertEqual(self.levels("blocked")[name], 7)
+
+    def test_shipped_and_retired_units(self):
+        for name in NAMES:
+            self.do("stock set --warehouse 2", name, 5)
+            self.do("order reserve --confirm", name, f"{name}=2@2")
+            self.do("order deduct", name)
+            self.paste(self.do("order cancel", name, status=REFUSED), "order return", name)
+            self.assertEqual(self.levels(), {f"{name}@2": 5})
+            self.paste(self.do("stock retire", name, status=USAGE), "stock retire", name)
 
     def test_the_end_of_a_quarantine(self):
         for name in NAMES:

@@ -29,10 +29,12 @@ def instant() -> int:
     return chosen
 
 
-class Recording(CommandCase):
+class RecordingCase(CommandCase):
+    ledger_version: int | None = None
+
     @classmethod
     def setUpClass(cls) -> None:
-        cls.cluster = cls.open_class_cluster(1)
+        cls.cluster = cls.open_class_cluster(1, ledger_version=cls.ledger_version)
 
     def setUp(self) -> None:
         self.sku = self.id().rsplit(".test_", 1)[1]
@@ -75,6 +77,26 @@ class Recording(CommandCase):
         assert found is not None
         return found[1]
 
+    def stopped(self, line: str, message: str) -> str:
+        """Checks that the command changes nothing, in a script and in a batch too. Returns the error."""
+        before = self.objects("stock list --sku-prefix A")
+        self.assertRegex(self.cli("batch - --request-id #batch", USAGE, stdin=line).stderr, f"input:1: .*{message}")
+        for options in ("-o json", "--request-id #stopped"):
+            run = self.cli(f"{line} {options}", USAGE)
+            self.assertRegex(run.stderr, message)
+        self.assertEqual((run.stdout, self.objects("stock list --sku-prefix A")), ("", before))
+        return run.stderr
+
+    def follow(self, error: str) -> None:
+        """Runs the suggested command, with the request id of the command that was stopped."""
+        self.cli(error.split("run: holdfast ")[1] + " --request-id #stopped")
+
+    def assert_replays(self, line: str, stdin: str = "") -> None:
+        results = self.cli(f"{line} -o json", stdin=stdin).stdout.splitlines()
+        self.assertEqual({json.loads(result)["replayed"] for result in results}, {True})
+
+
+class Recording(RecordingCase):
     # ---- the signed quantity, and --force ----
 
     def test_cancelling_an_oversold_order(self) -> None:
@@ -320,24 +342,6 @@ class Recording(CommandCase):
 
     # ---- checks before a command is sent ----
 
-    def stopped(self, line: str, message: str) -> str:
-        """Checks that the command changes nothing, in a script and in a batch too. Returns the error."""
-        before = self.objects("stock list --sku-prefix A")
-        self.assertRegex(self.cli("batch - --request-id #batch", USAGE, stdin=line).stderr, f"input:1: .*{message}")
-        for options in ("-o json", "--request-id #stopped"):
-            run = self.cli(f"{line} {options}", USAGE)
-            self.assertRegex(run.stderr, message)
-        self.assertEqual((run.stdout, self.objects("stock list --sku-prefix A")), ("", before))
-        return run.stderr
-
-    def follow(self, error: str) -> None:
-        """Runs the suggested command, with the request id of the command that was stopped."""
-        self.cli(error.split("run: holdfast ")[1] + " --request-id #stopped")
-
-    def assert_replays(self, line: str, stdin: str = "") -> None:
-        results = self.cli(f"{line} -o json", stdin=stdin).stdout.splitlines()
-        self.assertEqual({json.loads(result)["replayed"] for result in results}, {True})
-
     def test_cancelling_a_partly_shipped_order(self) -> None:
         self.given("stock set A 9", "order reserve #o A=5", "order deduct #o A=2")
         self.follow(self.stopped("order cancel #o", "partly shipped"))
@@ -361,6 +365,14 @@ class Recording(CommandCase):
         for _ in range(2):
             refusal = self.cli("order cancel #o --request-id #cancel", REFUSED).stdout
             self.assertRegex(refusal, "ORDER_CONFLICT.*has shipped.*to cancel the rest, use holdfast order release")
+
+    def test_cancelling_a_shipped_order_names_the_return(self) -> None:
+        self.given("stock set A 9", "order reserve #o A=5 --confirm", "order deduct #o", "stock set A 6")
+        for option in ("", "--yes"):
+            refusal = self.cli(f"order cancel #o {option}", REFUSED).stdout
+            self.assertNotIn("order release", refusal)
+        self.follow(refusal)
+        self.assert_stock(on_hand=11)
 
     def test_cancelling_a_sale_after_a_recount(self) -> None:
         self.given("stock set A 9 --as-of 3h", "order sell #1 A=2 --occurred-at 2h")
@@ -395,15 +407,24 @@ class Recording(CommandCase):
         ship, receive = "transfer ship #po A=5 --to 1 --from-outside", "transfer receive #po"
         first = (f"{ship} --request-id #ship", f"{receive} --request-id #receive")
         self.assertEqual([self.cli(line).stderr for line in first], ["", ""])
-        self.stopped(ship, "an earlier transfer .*units received: 5.* --yes")
+        self.assertRegex(self.cli(ship, REFUSED).stdout, "ALREADY_EXISTS: .*already received.*add --yes")
         self.assert_replays(first[0])
         self.cli(receive, REFUSED)
-        self.given(f"{ship} --yes --request-id #stopped")
+        self.given(f"{ship} --yes")
+        self.assertNotIn("--yes", self.cli(f"{ship} --yes", REFUSED).stdout)  # it is still open
         self.assert_replays(first[1])
-        self.assertIn("an earlier transfer", self.cli(receive, USAGE).stderr)
-        self.assert_stock(on_hand=5, incoming=5)
-        self.given(f"{receive} A=2 --yes", receive)
+        self.given(receive)
         self.assert_stock(on_hand=10)
+
+    def test_a_transfer_between_warehouses_is_entered_twice(self) -> None:
+        ship, receive = "transfer ship #t A=5 --to 2", "transfer receive #t"
+        self.given("stock set A 20", f"{ship} --request-id #ship", receive)
+        self.stopped(ship, "an earlier transfer .*units received: 5.* --yes")
+        self.assert_replays(f"{ship} --request-id #ship")
+        self.given(f"{ship} --yes --request-id #stopped")
+        self.assertIn("an earlier transfer", self.cli(receive, USAGE).stderr)
+        self.given(f"{receive} A=2 --yes", receive)
+        self.assert_stock(2, on_hand=10)
 
     def test_the_id_of_a_cancelled_delivery_is_free(self) -> None:
         ship = "transfer ship #po A=5 --to 1 --from-outside"
@@ -414,8 +435,8 @@ class Recording(CommandCase):
         lines = "transfer ship #po A=5 --to 1 --from-outside\ntransfer receive #po --lot L1=2 --lot L2=3\n"
         self.cli("batch - --request-id #first", stdin=lines)
         self.assert_replays("batch - --request-id #first", lines)
-        self.assertIn("an earlier transfer", self.cli("batch - --request-id #second", USAGE, stdin=lines).stderr)
-        self.cli("batch - --request-id #second", stdin=lines.replace("\n", " --yes\n"))
+        self.assertIn("add --yes", self.cli("batch - --request-id #second", REFUSED, stdin=lines).stdout)
+        self.cli("batch - --request-id #third", stdin=lines.replace("\n", " --yes\n", 1))
         self.assert_stock(on_hand=10)
 
     def test_the_reason_lost_names_the_write_off(self) -> None:
@@ -480,25 +501,12 @@ class Recording(CommandCase):
         self.assert_stock(on_hand=2, incoming=3)
 
     def test_a_lot_resembles_a_recalled_one(self) -> None:
-        self.given("stock set A 3 --lot AB-123", "transfer ship #po A=5 --to 1 --from-outside", "count open #c A")
-        early = "stock adjust A +4 --reason RECEIVE --lot AB123 --request-id #early"
-        self.given(early, "transfer ship #t A=1 --to 2 --lot AB123", "order sell #o A=1 --lot AB123")
-        self.given("lot block A AB-123")
-        self.assert_replays(early)
-        for line in (
-            "stock adjust A +1 --reason RECEIVE --lot AB123",
-            "transfer receive #po --lot AB.123",
-            "transfer receive #t",
-            "order return #o A=1",
-            "stock set A 6 --lot AB-123=3 --lot AB123=3",
-            "count submit #c A=6 --lot AB-123=3 --lot AB123=3",
-        ):
-            self.stopped(line, "resembles the recalled lot AB-123")
-        self.given("stock set A 5 --lot AB-123=3 --lot AB123=2", "count submit #c A=5 --lot AB-123=3 --lot AB123=2")
-        self.given("order return #o A=1 --as inspection", "stock adjust A -1 --reason DAMAGE --lot AB123")
-        self.given("transfer receive #po A=1 --lot AB-123", "transfer receive #po A=1 --lot AB1234")
-        self.given("transfer receive #po --lot AB123 --yes --request-id #stopped")
-        self.assert_stock(on_hand=10)
+        self.given("stock set A 3 --lot AB-123", "lot block A AB-123")
+        receipt = "stock adjust A +1 --reason RECEIVE --lot AB123"
+        self.assertRegex(self.cli(f"{receipt} --yes", REFUSED).stdout, "LOT_CONFLICT: .*AB-123.*holdfast lot put")
+        self.given("lot put A AB123 --expires none")
+        self.follow(self.cli(receipt).stderr)
+        self.assert_stock(on_hand=4, available=0)
 
     def test_a_refused_lot_shows_the_requested_quantity(self) -> None:
         self.given("stock set A 9 --lot L1")
@@ -517,12 +525,15 @@ class Recording(CommandCase):
         self.given(warning.split("run: holdfast ")[1])
         self.assert_stock(on_hand=3, damaged=0)
 
-    def test_setting_a_retired_level_says_that_it_is_revived(self) -> None:
+    def test_setting_a_retired_level(self) -> None:
         self.given("stock set A 5", "stock retire A")
-        self.assertIn("was retired and is on sale again", self.cli("stock set A 5").stdout)
-        self.assertNotIn("was retired", self.cli("stock set A 6").stdout)
+        self.assertRegex(self.cli("stock set A 6").stdout, "is retired, .* add --reactivate")
+        self.assertIn("is retired, so", self.cli("stock set A 6 --as-of now").stdout)
+        self.assertIn("(retired", self.cli("transfer ship #po A=1 --to 2 --from-outside").stdout)
+        self.assertIn("was retired and is on sale again", self.cli("stock set A 5 --reactivate").stdout)
+        self.assertNotIn(" retired", self.cli("stock set A 6").stdout)
         self.given("stock retire A")
-        self.assertIs(self.objects("stock set A 7")[0]["revived"], True)
+        self.assertIs(self.objects("stock set A 7 --reactivate")[0]["revived"], True)
 
     def test_a_zeroed_level_accepts_backorders(self) -> None:
         self.assertEqual(self.cli("stock set A 0").stderr, "")
@@ -569,6 +580,46 @@ class Recording(CommandCase):
             (("stock", "set", "--net-of", "b"), "backordered"),
         ):
             self.assertEqual(self.run_holdfast("--complete", *words).stdout.split()[0], offered)
+
+
+class AtVersion7(RecordingCase):
+    """The command line makes the checks that the ledger has from version 8 on."""
+
+    ledger_version = 7
+
+    def test_cancelling_a_shipped_order_after_a_recount(self) -> None:
+        self.given("stock set A 9", "order reserve #o A=5 --confirm", "order deduct #o", "stock set A 9")
+        self.stopped("order cancel #o", "counted twice")
+
+    def test_a_delivery_is_entered_twice(self) -> None:
+        ship, receive = "transfer ship #po A=5 --to 1 --from-outside", "transfer receive #po"
+        self.given(ship, receive)
+        self.stopped(ship, "an earlier transfer .*units received: 5.* --yes")
+        self.given(f"{ship} --yes --request-id #stopped")
+        self.assertIn("an earlier transfer", self.cli(receive, USAGE).stderr)
+        self.given(f"{receive} --yes")
+        self.assert_stock(on_hand=10)
+
+    def test_a_lot_resembles_a_recalled_one(self) -> None:
+        self.given("stock set A 3 --lot AB-123", "transfer ship #po A=5 --to 1 --from-outside", "count open #c A")
+        early = "stock adjust A +4 --reason RECEIVE --lot AB123 --request-id #early"
+        self.given(early, "transfer ship #t A=1 --to 2 --lot AB123", "order sell #o A=1 --lot AB123")
+        self.given("lot block A AB-123")
+        self.assert_replays(early)
+        for line in (
+            "stock adjust A +1 --reason RECEIVE --lot AB123",
+            "transfer receive #po --lot AB.123",
+            "transfer receive #t",
+            "order return #o A=1",
+            "stock set A 6 --lot AB-123=3 --lot AB123=3",
+            "count submit #c A=6 --lot AB-123=3 --lot AB123=3",
+        ):
+            self.stopped(line, "resembles the recalled lot AB-123")
+        self.given("stock set A 5 --lot AB-123=3 --lot AB123=2", "count submit #c A=5 --lot AB-123=3 --lot AB123=2")
+        self.given("order return #o A=1 --as inspection", "stock adjust A -1 --reason DAMAGE --lot AB123")
+        self.given("transfer receive #po A=1 --lot AB-123", "transfer receive #po A=1 --lot AB1234")
+        self.given("transfer receive #po --lot AB123 --yes --request-id #stopped")
+        self.assert_stock(on_hand=10)
 
 
 if __name__ == "__main__":

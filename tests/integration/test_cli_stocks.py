@@ -152,7 +152,7 @@ class Stocks(ClusterCase):
         self.assertIn(" or is retired there\n", self.holdfast("order", "reserve", "cli-old-2", "cli-old=1", status=REFUSED).stdout)
         self.holdfast("stock", "check", "cli-old=1", status=REFUSED)
         self.holdfast("order", "deduct", "cli-old-1")
-        self.holdfast("stock", "set", "cli-old", "7")
+        self.holdfast("stock", "set", "cli-old", "7", "--reactivate")
         self.assertIn("cli-old", [stock["sku"] for stock in self.json_lines("stock", "list")])
         self.holdfast("order", "reserve", "cli-old-2", "cli-old=1")
         self.holdfast("stock", "retire", "cli-none", status=REFUSED)

@@ -370,7 +370,7 @@ class Recalls(LotCase):
         receive = ("stock", "adjust", "MILK", "+2", "--reason", "RECEIVE")
         self.assertIn("arrived without a lot", self.holdfast(*receive).stdout)
         self.assertIn("has 10 without a lot", self.load("sku,on_hand\nMILK,10\n", "--overwrite"))
-        self.assertIn("resembles the recalled lot L1", self.holdfast(*receive, "--lot", "l-1", status=USAGE).stderr)
+        self.assertIn('the recalled lot "L1"', self.holdfast(*receive, "--lot", "l-1", status=REFUSED).stdout)
         self.assertNotIn("resembles", self.holdfast(*receive, "--lot", "L-11").stderr)
 
     def test_a_file_by_lot_warns_of_units_without_a_lot(self):

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "cli/hint.h"
+#include "cli/previous_release.h"
 #include "output/readable.h"
 
 /* Returns the line's units after the earlier lines of the batch, or else as the ledger has them. */
@@ -123,8 +124,9 @@ void check_cancellation(struct subject *subject)
         has_sold = has_sold || units.sold > 0;
         has_open = has_open || units.open > 0;
     }
-    if (!has_sold) {
-        return;
+    if (!has_sold ||
+        (order->confirmed_at_ms != 0 && !ledger_has_previous_rules(subject->connection))) {
+        return; /* nothing goes back on sale, or the ledger refuses that itself */
     }
     if (has_open && order->confirmed_at_ms != 0) {
         /* From the required version on, the ledger itself refuses this cancellation. */

@@ -6,6 +6,7 @@
 #include "cli/hint.h"
 #include "cli/kept_text.h"
 #include "cli/pages.h"
+#include "cli/previous_release.h"
 
 /* Compares two names without regard to case and separators. */
 static bool names_resemble(const char *a, const char *b)
@@ -95,7 +96,7 @@ static bool check_lot(struct subject *subject, const hf_named_lot *lot, bool is_
 {
     hf_verdict verdict = HF_OK;
     struct error error = {0};
-    if (!subject_connect(subject)) {
+    if (subject->has_failed) {
         return false;
     }
     const char *recalled =
@@ -188,7 +189,10 @@ void check_recalled_lots(struct subject *subject)
     hf_command_kind kind = request->command.kind;
     bool stays_off_sale = request->discard || request->condition > HF_V1_CONDITION_SELLABLE ||
                           (kind == HF_ADJUST_STOCK && request->command.quantity < 0);
-    if (!is_checked_for_recalled_lots(kind) || stays_off_sale) {
+    bool may_have_lots =
+        request->lots_count > 0 || kind == HF_RECEIVE_TRANSFER || kind == HF_RETURN_ORDER;
+    if (!is_checked_for_recalled_lots(kind) || stays_off_sale || !may_have_lots ||
+        !subject_connect(subject) || !ledger_has_previous_rules(subject->connection)) {
         return;
     }
     for (size_t i = 0; i < request->lots_count; i++) {

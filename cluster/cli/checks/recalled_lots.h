@@ -1,8 +1,8 @@
 /*
  * recalled_lots.h - detects units of a recalled lot that arrive under another spelling of its name.
  *
- * The ledger refuses only names that differ in case, leading zeros or surrounding spaces, because
- * 1-12 and 11-2 may well be different lots.
+ * From version 8 on, the ledger refuses such a name for a new lot. An existing lot only gets a
+ * warning, because 1-12 and 11-2 may well be different lots.
  */
 #ifndef CLUSTER_RECALLED_LOTS_H
 #define CLUSTER_RECALLED_LOTS_H
@@ -11,7 +11,8 @@
 
 bool is_checked_for_recalled_lots(hf_command_kind kind);
 
-/* Objects if the command would add sellable units to a lot that resembles a recalled one. */
+/* Below ledger version 8, objects if the command would add sellable units to a lot that resembles a
+ * recalled one. */
 void check_recalled_lots(struct subject *subject);
 
 /* Returns the name of a recalled lot that `lot` resembles (a kept_text). Returns NULL if there is

@@ -20,7 +20,7 @@ const struct command_option *review_options_of(hf_command_kind kind)
                : NULL;
 }
 
-bool review_request(struct cli *cli, const hf_request *request, const char **objection)
+bool review_request(struct cli *cli, hf_request *request, const char **objection)
 {
     static const struct {
         void (*run)(struct subject *subject);
@@ -29,6 +29,7 @@ bool review_request(struct cli *cli, const hf_request *request, const char **obj
         {check_partial_lots, false},      {check_lost_reason, false},  {check_cancellation, true},
         {check_reused_transfer_id, true}, {check_recalled_lots, true}, {check_retirement, false},
     };
+    request->reuse_id = is_confirmed && request->from_outside;
     struct subject subject = subject_of(cli, request);
     for (size_t i = 0; i < sizeof checks / sizeof *checks && !subject.has_failed; i++) {
         if (!(is_confirmed && checks[i].can_be_confirmed)) {

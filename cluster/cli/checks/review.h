@@ -14,9 +14,10 @@
 /* Returns the option --yes if the kind of command has checks that it skips, and otherwise NULL. */
 const struct command_option *review_options_of(hf_command_kind kind);
 
-/* Sets *objection to a message (a kept_text), or to NULL. Returns false after reporting that the
- * cluster did not answer. */
-bool review_request(struct cli *cli, const hf_request *request, const char **objection);
+/* Passes --yes on in the request, if the ledger has such a check itself. Sets *objection to a
+ * message (a kept_text), or to NULL. Returns false after reporting that the cluster did not answer.
+ */
+bool review_request(struct cli *cli, hf_request *request, const char **objection);
 
 /* Returns true if a probe's verdict shows that the ledger has not seen the command. */
 static inline bool probe_is_unmatched(hf_verdict verdict)

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "cli/hint.h"
+#include "cli/previous_release.h"
 #include "output/readable.h"
 
 /* A delivery has no source to restock, and the ledger refuses a transfer that is not open. If the
@@ -49,6 +50,14 @@ static bool may_repeat(struct subject *subject, const hf_v1_transfer_on_its_way 
            (open->total == NULL || open->total->received == 0);
 }
 
+/* The ledger itself refuses to ship a supplier's delivery twice. */
+static bool is_checked_by_ledger(struct subject *subject, const hf_v1_transfer_on_its_way *earlier)
+{
+    const hf_v1_transfer_on_its_way *open = subject_transfer(subject);
+    bool is_delivery = open != nullptr ? open->from_outside : subject->request->from_outside;
+    return is_delivery && earlier->from_outside && !ledger_has_previous_rules(subject->connection);
+}
+
 void check_reused_transfer_id(struct subject *subject)
 {
     const hf_request *request = subject->request;
@@ -64,7 +73,7 @@ void check_reused_transfer_id(struct subject *subject)
     const hf_v1_transfer_on_its_way *earlier =
         subject_accept(subject, verdict, reply->message) ? reply->transfer : NULL;
     if (earlier != NULL && earlier->total != NULL && earlier->total->received > 0 &&
-        may_repeat(subject, earlier)) {
+        may_repeat(subject, earlier) && !is_checked_by_ledger(subject, earlier)) {
         char time[READABLE_BYTES];
         subject_object(subject,
                        "an earlier transfer with the id %s was closed at %s (units received: "

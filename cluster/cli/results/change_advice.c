@@ -2,6 +2,7 @@
 #include "change_advice.h"
 
 #include "base/phrases.h"
+#include "cli/hint.h"
 #include "commands/lots/lot_warnings.h"
 #include "commands/stock/warehouse.h"
 #include "output/readable.h"
@@ -27,6 +28,16 @@ static void append_sources_advice(struct buffer *line, const hf_request *request
             "different warehouse for each line, or --split-lines to also divide a line",
             sources);
     }
+}
+
+static void append_cancellation_advice(struct buffer *line, const hf_command *command,
+                                       const hf_result *result)
+{
+    if (result->order_state == HF_STATE_ACTIVE) {
+        buffer_printf(line, "; to cancel the rest, use holdfast order release");
+    }
+    buffer_printf(line, "; if the units have come back, or never left, run: %s",
+                  hint_command("order return", HINT_OPERANDS(command->order_id), "--all"));
 }
 
 /* Returns the advice for a lack of stock that --force would override, or NULL. */
@@ -70,7 +81,6 @@ void change_append_advice(struct buffer *line, const hf_request *request, const 
         {HF_CONFIRM, HF_ORDER_EXPIRED, "to hold it again if stock is available, use --reacquire"},
         {HF_CONFIRM, HF_ORDER_RELEASED, "to hold it again if stock is available, use --reacquire"},
         {HF_RELEASE, HF_ORDER_DEDUCTED, "to return sold units, use holdfast order return"},
-        {HF_CANCEL, HF_ORDER_CONFLICT, "to cancel the rest, use holdfast order release"},
         {HF_RESERVE, HF_ORDER_CONFLICT,
          "use --add-lines to add other SKUs, or --set-lines to replace its lines"},
         {HF_EXTEND, HF_ORDER_EXPIRED,
@@ -86,7 +96,7 @@ void change_append_advice(struct buffer *line, const hf_request *request, const 
         {HF_REJECT_ADJUSTMENT, HF_ADJUSTMENT_NOT_FOUND,
          "to list pending adjustments, run: holdfast stock waiting"},
         {HF_SHIP_TRANSFER, HF_ALREADY_EXISTS,
-         "to list open transfers, run: holdfast transfer list"},
+         "to see the transfer, use holdfast transfer list, with --closed if it was received"},
         {HF_RECEIVE_TRANSFER, HF_TRANSFER_STATE,
          "to list open transfers, run: holdfast transfer list"},
         {HF_CANCEL_TRANSFER, HF_TRANSFER_STATE,
@@ -124,6 +134,9 @@ void change_append_advice(struct buffer *line, const hf_request *request, const 
     if (lacks_stock && !is_about_quotas && !refusal_asks_for_lot_count(result->message) &&
         !request->force && request->fill == HF_V1_FILL_ALL && force_advice(request) != NULL) {
         buffer_printf(line, "; %s", force_advice(request));
+    }
+    if (command->kind == HF_CANCEL && result->verdict == HF_ORDER_CONFLICT) {
+        append_cancellation_advice(line, command, result);
     }
     if (command->add_lines && result->verdict == HF_ORDER_CONFLICT && !is_about_channel) {
         buffer_printf(line, "; to change existing lines, use --set-lines");

@@ -39,6 +39,9 @@ static void print_new_stocks(struct cli *cli, const hf_request *request, const h
             buffer_printf(&line, "new stock level in warehouse %" PRIu32 ": ",
                           item->stock.warehouse);
             append_name(&line, bytes_of_string(item->stock.sku));
+            if (hf_stock_message_at(list, i)->retired) {
+                buffer_printf(&line, " (retired, as in its other warehouses)");
+            }
             cli_print_line(&line);
         }
     }

@@ -11,6 +11,8 @@
 #include "output/readable.h"
 #include "output/tabulate_lots.h"
 
+#define WITH_NEW_ID " (and change --request-id, if you gave one)"
+
 /* Returns true if a SetStock created the stock level. The output points this out, because a typo in
  * a SKU silently creates an unwanted stock level. */
 static bool is_new_stock(const hf_command *command, const hf_result *result)
@@ -122,7 +124,7 @@ static void append_effect(struct buffer *line, const hf_request *request, const 
                                     : "back in their source warehouse, if they had one");
         break;
     case HF_RETIRE_SKU:
-        buffer_printf(line, ", retired; to reactivate it, use holdfast stock set");
+        buffer_printf(line, ", retired; to sell it again, use holdfast stock set --reactivate");
         break;
     case HF_APPROVE_ADJUSTMENT:
         if (result->stock == NULL) {
@@ -307,6 +309,8 @@ static void append_message(struct buffer *line, const hf_command *command, const
         {"see \"available\"", "see the column IN ORDER"},
         {"ends_at is in the past", "--until is in the past"},
         {"set backorder_limit to 0", "run holdfast stock policy SKU --backorder-limit 0"},
+        {"reactivate it", "add --reactivate" WITH_NEW_ID},
+        {"send it with reuse_id and a new request id", "add --yes" WITH_NEW_ID},
         {"or create the pool", "or create the pool with holdfast pool put"},
     };
     if (command->kind == HF_SUBMIT_COUNT) {
@@ -314,7 +318,7 @@ static void append_message(struct buffer *line, const hf_command *command, const
     } else if (command->kind == HF_CANCEL && result->verdict == HF_ORDER_CONFLICT) {
         /* This is the only cause. A replay has the verdict's general message, which names another.
          */
-        buffer_printf(line, "a part of the order has shipped, and would go back on sale");
+        buffer_printf(line, "the order has shipped units, which would go back on sale");
     } else {
         append_with_terms(line, result->message, terms, sizeof terms / sizeof *terms);
     }
@@ -366,6 +370,10 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     }
     if (message->revived) {
         buffer_printf(line, ", the stock level was retired and is on sale again");
+    }
+    if (command->kind == HF_SET_STOCK && result->verdict == HF_OK && message->stock != nullptr &&
+        message->stock->retired && !change_has_note(result)) {
+        buffer_printf(line, ", the stock level is retired, so its units are not on sale");
     }
     append_order_state(line, command, result);
     if (result->verdict == HF_OK && !result->replayed) {

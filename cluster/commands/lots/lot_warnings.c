@@ -160,10 +160,7 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
             checked++;
         }
     }
-    /* These commands only move or post units whose lot's name was accepted earlier. */
-    if (!is_checked_for_recalled_lots(request->command.kind)) {
-        warn_about_gains(cli, result);
-    }
+    warn_about_gains(cli, result);
 }
 
 bool refusal_asks_for_lot_count(const char *message)

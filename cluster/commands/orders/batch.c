@@ -15,6 +15,7 @@
 #include "base/probe.h"
 #include "base/text_reader.h"
 #include "cli/checks/review.h"
+#include "cli/previous_release.h"
 #include "cli/results/change_output.h"
 #include "cli/subcommand.h"
 #include "cli/subcommand_table.h"
@@ -307,6 +308,9 @@ static void send(struct batch *batch)
     hf_results *results;
     if (!cli_connect(cli)) {
         return;
+    }
+    for (uint32_t i = 0; i < batch->count; i++) {
+        request_drop_new_flags(cli, &batch->requests[i]);
     }
     bool is_probe = batch->objection_count > 0;
     hf_verdict verdict =

@@ -250,9 +250,9 @@ const struct subcommand order_cancel_subcommand = {
     .summary = "Cancel an order. Held units are released and sold units are "
                "returned to stock.",
     .details =
-        "A confirmed order that is partly shipped is refused; use order release for the rest. To "
-        "cancel a mistaken sale "
-        "after the stock level was counted, give the time of the sale as --occurred-at.\n\n"
+        "A confirmed order that has shipped units is refused; use order release for the rest, and "
+        "order return for units that come back. To cancel a mistaken sale after the stock level "
+        "was counted, give the time of the sale as --occurred-at.\n\n"
         "In a script, in a pipe or with -o json, cancelling an unknown order succeeds "
         "and blocks its id: a reservation with that id is refused for the next 24 hours (the "
         "setting request_retention). This protects against a reservation that arrives after "

@@ -115,7 +115,8 @@ const struct subcommand stock_retire_subcommand = {
     .summary = "Retire a SKU in one warehouse or in all, so that it is no longer sold there.",
     .details =
         "Existing holds remain valid. Lists omit a retired stock level, but stock get, stock "
-        "history and stock list --include-retired show it. To reactivate it, use stock set.",
+        "history and stock list --include-retired show it. To reactivate it, use stock set "
+        "--reactivate.",
     .examples = "holdfast stock retire apple --warehouse 2\n"
                 "holdfast stock retire apple --all-warehouses\n",
     .options =

@@ -125,6 +125,9 @@ const struct subcommand stock_set_subcommand = {
                       "Damaged units that were observed", .given = &request.has_damaged),
         NUMBER_OPTION("inspection", &request.inspection, "N", 0, LIMIT_QUANTITY,
                       "Units in inspection that were observed", .given = &request.has_inspection),
+        FLAG_OPTION("reactivate", &request.reactivate,
+                    "Put a retired stock level on sale again, or create an active one for a SKU "
+                    "that is retired everywhere"),
         FLAG_OPTION("force", &request.force,
                     "Allow a quantity below the reserved units, leaving the stock overcommitted")),
     .id = {"the SKU", &request.command.sku},

@@ -60,7 +60,8 @@ const struct subcommand transfer_ship_subcommand = {
     .operands = "TRANSFER SKU=QTY[@WAREHOUSE]...",
     .summary = "Ship units to another warehouse, or record an expected supplier delivery.",
     .details = "The units leave the source warehouse immediately. They count as incoming at "
-               "the destination until you run transfer receive.",
+               "the destination until you run transfer receive. The id of a delivery that the "
+               "destination has already received is refused; for a further installment, add --yes.",
     .examples = "holdfast transfer ship truck-1 apple=20@1 --to 2\n"
                 "holdfast transfer ship po-1001 apple=500 --to 1 --from-outside --expected 3d\n",
     .options =

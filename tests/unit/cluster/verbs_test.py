@@ -114,7 +114,7 @@ class Changes(unittest.TestCase):
                 (("order", "release", "o"), "ORDER_DEDUCTED", b"; to return sold units, use holdfast order return\n"),
                 (("order", "extend", "o", "--ttl", "1h"), "ORDER_EXPIRED", b"; to hold its lines again, use holdfast order reserve with a new order id\n"),
                 (("order", "sell", "o", "x=1"), "ORDER_DEDUCTED", b"; to sell more, use a new order id\n"),
-                (("transfer", "ship", "t", "x=1", "--to", "2"), "ALREADY_EXISTS", b"; to list open transfers, run: holdfast transfer list\n"),
+                (("transfer", "ship", "t", "x=1", "--to", "2"), "ALREADY_EXISTS", b"; to see the transfer, use holdfast transfer list, with --closed if it was received\n"),
                 (("transfer", "receive", "t"), "TRANSFER_STATE", b"; to list open transfers, run: holdfast transfer list\n"),
                 (("transfer", "cancel", "t"), "TRANSFER_STATE", b"; to list open transfers, run: holdfast transfer list\n")):
             self.assertIn(way, holdfast(*verb, STAND_IN_FAULT=f"{verdict}:1").stdout)
@@ -217,7 +217,7 @@ class Changes(unittest.TestCase):
                          rb"; due 2020-11-20 23:59:59 .* \(overdue, so its units cannot be promised\)\n$")
         self.assertNotIn(b"overdue", holdfast("transfer", "ship", "t", "x=1", "--to", "7", "--expected", "1h", given=X).stdout)
         self.assertEqual(holdfast("warehouse", "put", "7", "--name", "x").stdout, b"OK\n")
-        self.assertIn(b"OK, retired; to reactivate it, use holdfast stock set\n", holdfast("stock", "retire", "sku-000005", STAND_IN_STOCKS="9").stdout)
+        self.assertIn(b"OK, retired; to sell it again, use holdfast stock set --reactivate\n", holdfast("stock", "retire", "sku-000005", STAND_IN_STOCKS="9").stdout)
 
     def test_a_known_order_with_other_lines(self):
         """Two things may have been meant: another order, or more SKUs for this one."""
