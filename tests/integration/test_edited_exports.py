@@ -31,11 +31,11 @@ class Random(FeedCase):
             with self.subTest(seed=seed):
                 self.endpoints = self.open_cluster(1).endpoints if seed else self.endpoints
                 shop = Shop(self.endpoints, seed, has_lots)
-                edit = shop.edit(lambda shop=shop: shop.run("export", "stock"), has_time)
+                edit = shop.edit(lambda shop=shop: shop.run("export", "stock"), has_time, stores_retired=True)
                 options = ("--as-of", self.moment()) if has_time else ("--overwrite",)
                 for more in (["--dry-run"], [], []):
                     messages = self.load(edit.content, *options, *more, status=REFUSED if edit.listed else DONE)
-                    listed = re.findall(r"line (\d+): .*(?:changed since|is retired)", messages)
+                    listed = re.findall(r"line (\d+): .*changed since", messages)
                     self.assertEqual(self.levels_in(edit, map(int, listed)), self.levels_in(edit, edit.listed))
                 self.assertEqual(shop.ledger(), edit.ledger)
 
@@ -160,9 +160,30 @@ class Edits(FeedCase):
     def test_an_edit_revives_only_if_it_clears_retired(self):
         self.stock("retire", "MUG")
         export = self.export()
-        self.assertIn("is retired", self.load(edited(export, {"sku": "MUG"}, on_hand=9), "--overwrite", status=REFUSED))
-        self.load(edited(export, {"sku": "MUG"}, retired=0), "--overwrite")
-        self.assertEqual(self.levels("available")["MUG"], 40)
+        content = edited(export, {"sku": "MUG"}, on_hand=9)
+        self.assertIn("MUG stays retired", self.load(content, "--overwrite", "--dry-run"))
+        self.assertIn("MUG stays retired", self.load(content, "--overwrite"))
+        self.assertEqual((self.level("MUG")["on_hand"], self.level("MUG")["available"]), (9, 0))
+        cleared = edited(self.export(), {"sku": "MUG"}, retired=0)
+        self.assertEqual(self.apply(cleared), {"unchanged": 3})
+        self.assertIn("would be reactivated", self.load(cleared, "--overwrite", "--dry-run"))
+        self.assertIn("MUG was retired, and is on sale again", self.load(cleared, "--overwrite"))
+        self.assertEqual(self.levels("available")["MUG"], 9)
+
+    def test_clearing_retired_is_no_retry_of_an_earlier_edit(self):
+        self.stock("retire", "MUG")
+        content = edited(self.export(), {"sku": "MUG"}, on_hand=9)
+        self.load(content, "--overwrite")
+        content = edited(content, {"sku": "MUG"}, retired=0)
+        self.assertEqual(self.agreed(content, "--overwrite"), {"changed": 1, "unchanged": 2})
+        self.assertEqual(self.levels("available")["MUG"], 9)
+
+    def test_a_new_level_of_a_retired_sku(self):
+        self.stock("retire", "MUG")
+        copy = edited(self.export(), {"sku": "MUG"}, warehouse=3, version="", retired=0)
+        self.assertIn("is created as retired", self.assert_imports("sku,warehouse,on_hand\nMUG,2,5\n", {}))
+        self.assertIn("is created as retired", self.assert_imports(copy, {}, "--overwrite"))
+        self.assertIn("retired", self.assert_imports("sku,warehouse,on_hand\nMUG,4,5\n", {}, "--as-of", "now"))
 
     def test_an_edit_of_available_is_refused(self):
         self.holdfast("order", "reserve", "o", "POT=30")
@@ -451,7 +472,8 @@ class Races(FeedCase):
         content = self.edit(on_hand=50)
         mug = self.race(content, "stock retire MUG")
         self.assertEqual((mug["on_hand"], mug["retired"]), (40, True))
-        self.assertIn("is retired", self.load(content, "--overwrite", status=REFUSED))
+        self.assertIn("stays retired", self.load(content, "--overwrite"))
+        self.assertEqual((self.level("MUG")["on_hand"], self.level("MUG")["retired"]), (50, True))
 
     def test_a_retirement_in_the_log_entry_of_a_refusal(self):
         self.relay.around_execute = [

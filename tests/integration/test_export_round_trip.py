@@ -220,6 +220,31 @@ class RoundTrip(CommandCase):
         (level,) = target.read("stock", "list")
         self.assertEqual((level["on_hand"], level["reserved"]), (3, 3))
 
+    def test_an_active_level_follows_a_retired_one(self) -> None:
+        source, target = Ledger(self), Ledger(self)
+        source.do("stock set A 5", "stock set A 7 --warehouse 2", "stock retire A --warehouse 1")
+        for warehouse in (1, 2):
+            path = WORK.new("export") / "stock.csv"
+            source.run("export", "stock", path, "--warehouse", warehouse)
+            target.run("import", path)
+        self.assertEqual(target.state(), source.state())
+
+    def test_a_lot_that_resembles_a_recalled_one(self) -> None:
+        source = Ledger(self)
+        source.do("stock set A 7 --lot 1-12=3 --lot 11-2=4", "lot block A 1-12")
+        self.assertEqual(self.copy(source).read("stock", "list")[0]["available"], 4)
+
+    def test_a_further_installment_of_a_delivery(self) -> None:
+        source, target = Ledger(self), Ledger(self)
+        target.do("transfer ship po A=5 --to 1 --from-outside", "transfer receive po")
+        source.do("transfer ship po A=2 --to 1 --from-outside")
+        path = source.export("--json")["transfers"]
+        path.write_text(json.dumps(json.loads(path.read_text()) | {"created_at": "2020-11-20T07:35:00Z"}))
+        self.assertEqual(target.read("import", path)[0]["created"], 1)
+        target.do("transfer receive po")
+        self.assertEqual(target.read("import", path)[0]["unchanged"], 1)
+        self.assertEqual(target.read("stock", "list")[0]["on_hand"], 7)
+
     def test_an_edited_export_leaves_retired_levels_retired(self) -> None:
         ledger = Ledger(self)
         ledger.do("stock set OLD 5", "stock retire OLD --warehouse 1")

@@ -120,13 +120,14 @@ class Stocks(FilesCase):
         for options in (("--dry-run",), ()):
             figures, words = self.figures(path, *options, status=REFUSED)
             self.assertEqual(figures, told(1, refused=1))
-            self.assertIn("line 2: old-a is retired; to reactivate it, use --overwrite\n", words)
+            self.assertIn("line 2: old-a is retired; to sell it again, use holdfast stock set --reactivate\n", words)
         self.assertEqual(self.stocks("old-"), {})
-        figures, words = self.figures(path, "--overwrite", "--dry-run")
-        self.assertEqual(figures, told(1, changed=1))
-        self.assertIn("line 2: old-a is retired, and would be reactivated\n", words)
-        self.assertEqual(self.figures(path, "--overwrite")[0], told(1, changed=1))
-        self.assertEqual(self.stocks("old-"), {("old-a", 1): (3, 0)})
+        path = self.write("old.csv", "sku,on_hand\nold-a,4\n")
+        for options in (("--dry-run",), ()):
+            figures, words = self.figures(path, "--overwrite", *options)
+            self.assertEqual(figures, told(1, changed=1))
+            self.assertIn("line 2: old-a stays retired; to sell it, use holdfast stock set --reactivate\n", words)
+        self.assertEqual(self.stocks("old-"), {})
 
     def test_a_list_that_changed_nothing_is_known_too(self):
         self.holdfast("stock", "set", "equal-a", "10")

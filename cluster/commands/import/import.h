@@ -57,6 +57,7 @@ struct import {
     /* Restricts --zero-missing and --complete to SKUs with this prefix. NULL means all SKUs. */
     const char *sku_prefix;
     bool force;
+    bool has_previous_rules; /* see cli/previous_release.h */
     const struct table_form *form;
     struct locations *locations;
     struct blocked_lots *blocked_lots; /* NULL if unread lots are not compared with the ledger */

@@ -14,6 +14,7 @@
 #include <limits.h>
 
 #include "base/limits.h"
+#include "cli/previous_release.h"
 #include "cli/required_version.h"
 #include "cli/subcommand.h"
 #include "table_input.h"
@@ -121,6 +122,7 @@ static void run_import(struct cli *cli)
         struct table_file *file =
             table_input_open_or_fail(&input, collect_layouts(input.import.confirm));
         if (file != NULL && cli_require_ledger_version(cli)) {
+            input.import.has_previous_rules = ledger_has_previous_rules(cli);
             import_file(&input.import, file);
         }
         table_file_close(file);
@@ -147,7 +149,9 @@ const struct subcommand import_subcommand = {
         "Each row creates a stock level. An existing stock level is reported if it differs, "
         "and is changed only with --overwrite. If the file is an export, only its edited cells are "
         "applied. An edit is skipped and reported if that value has changed since the export, so "
-        "no sales are lost.\n\n"
+        "no sales are lost. A retired stock level stays retired, unless you change its cell "
+        "retired "
+        "to 0 in an export.\n\n"
         "With --as-of or an as_of column, the file is a feed from another system. Each stock level "
         "becomes the file's quantity plus the movements since that time, and --overwrite is not "
         "needed. Rows are skipped if the level has a newer observation. A feed applies the columns "

@@ -16,6 +16,7 @@
 #include "base/probe.h"
 #include "cli/batch_size.h"
 #include "cli/completion.h"
+#include "cli/previous_release.h"
 #include "output/readable.h"
 
 /* The number of calls in flight. While one is applied, the next ones are being replicated. */
@@ -108,6 +109,7 @@ static bool fill_call(struct slot *slot)
         attempt.lots = &slot->lots[slot->count];
         buffer_clear(attempt.lots);
         struct hash128 content_hash = sending->make(sending->user, attempt, request);
+        request_drop_new_flags(sending->cli, request); /* run_import has read the version */
         hf_command_kind kind = request->command.kind;
         if ((kind == HF_SET_STOCK || kind == HF_SET_POLICY) && !attempt.lacks_import_id) {
             request->import_id = sending->import_id;

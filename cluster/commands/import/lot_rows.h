@@ -31,7 +31,8 @@ struct file_lot {
     struct known_lot known;
     bool is_recalled;
     bool has_unedited_recall; /* the lot was exported as recalled, and may be unblocked since */
-    bool is_in_group;         /* false if the file describes the lot, but gives it no quantity */
+    bool is_exported; /* a ledger had the lot under this name, so the name is no typing error */
+    bool is_in_group; /* false if the file describes the lot, but gives it no quantity */
 };
 
 /* The sum of a group's rows for one lot, or of those without a lot. */

@@ -14,6 +14,7 @@
 
 #include "base/quantities.h"
 #include "cli/pages.h"
+#include "cli/previous_release.h"
 #include "commands/import/import.h"
 #include "files/stock_keys.h"
 
@@ -100,13 +101,13 @@ static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
     int64_t extra_units = temporary_units(stock, need);
     /* Overcommitted units count against the backorder limit too. */
     int64_t limit = stock->backordered + stock->overcommitted + need.backordered;
-    /* A SetStock also reactivates a retired level. */
     if (extra_units > 0 || stock->retired) {
         hf_request *set =
             append_command(&wrapping->setup, HF_SET_STOCK, stock->sku, stock->warehouse);
         set->command.quantity = stock->on_hand + extra_units;
         set->command.has_expected_version = true;
         set->command.expected_version = stock->version;
+        set->reactivate = stock->retired;
         set->force = true;
     }
     if (extra_units > 0) {
@@ -197,12 +198,16 @@ static void explain_refusal(const hf_results *results, struct error *why)
     }
 }
 
-static hf_verdict execute(struct cli *cli, const struct buffer *commands, struct error *why)
+static hf_verdict execute(struct cli *cli, struct buffer *commands, struct error *why)
 {
+    hf_request *requests = (hf_request *)(void *)commands->data;
+    size_t count = commands->len / sizeof *requests;
+    for (size_t i = 0; i < count; i++) {
+        request_drop_new_flags(cli, &requests[i]);
+    }
     hf_results *results;
-    hf_verdict verdict = CLI_CALL(
-        cli, hf_execute_atomic(cli->client, (const hf_request *)(const void *)commands->data,
-                               commands->len / sizeof(hf_request), NULL, 0, NULL, &results));
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_execute_atomic(cli->client, requests, count, NULL, 0, NULL, &results));
     if (verdict == HF_INVALID_ARGUMENT) { /* the batch exceeds a size limit */
         error_set(why, "%s", results->count > 0 ? results->items[0].message : hf_last_error());
         verdict = HF_LIMIT_EXCEEDED;

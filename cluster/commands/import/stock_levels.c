@@ -63,7 +63,11 @@ struct hash128 stock_list_make_set(const struct stock_list *list, size_t number,
     request->damaged = request->has_damaged ? row->damaged : 0;
     request->has_inspection = !create_only && row->states_inspection;
     request->inspection = request->has_inspection ? row->inspection : 0;
-    const uint64_t parts[] = {list->content.low, list->content.high, create_only};
+    request->reactivate = row->reactivates;
+    /* The content's hash omits the column retired. Clearing it must not be a retry of an edit that
+     * left the stock level retired. */
+    uint64_t mode = create_only ? 1 : row->reactivates ? 2 : 0;
+    const uint64_t parts[] = {list->content.low, list->content.high, mode};
     return hash128_of_pair(bytes_of(parts, sizeof parts),
                            bytes_of_string(stock_list_key_text(list, number)));
 }

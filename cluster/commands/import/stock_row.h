@@ -69,6 +69,7 @@ struct stock_row {
     /* True if --marks applies the value to an existing stock level. */
     bool states_damaged : 1;
     bool states_inspection : 1;
+    bool reactivates : 1; /* the row is an export's, and puts its stock level on sale on purpose */
     bool has_used_id : 1; /* a probe found its request id in use for other values */
     uint32_t lots;        /* identifies the row's lots in stock_list.lots */
 };

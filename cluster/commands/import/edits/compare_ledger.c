@@ -114,6 +114,9 @@ static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *
     bool is_seed = (stock == NULL || row->is_created) && exported->fault < EXPORTED_ALTERED_SKU;
     if (is_seed && !exported_edits_only_available(exported)) {
         row->is_seed = true;
+        /* The export shows the stock level as active, whatever the SKU's others are here. */
+        row->reactivates =
+            exported->fault == EXPORTED_INTACT && !row->retired && !run->list->is_feed;
         keep_recalls(&run->list->lots, row->lots);
         return true;
     }

@@ -204,9 +204,9 @@ static bool merge_quantities(const struct merge *merge)
     } else if (row->retired && !stock->retired && !exported->retired) {
         LIST_EDIT(merge,
                   "is retired in the file, but not in the ledger; use holdfast stock retire");
-    } else if (stock->retired && (row->retired || !exported->retired)) {
+    } else if (stock->retired && !row->reactivates && merge->level.import->has_previous_rules) {
         LIST_EDIT(merge, "is retired, and a new quantity would put it on sale; to do that, use "
-                         "holdfast stock set");
+                         "holdfast stock set --reactivate");
     } else if (edit == EDIT_APPLICABLE) {
         row->version = (int64_t)stock->version;
         return keep_unedited_quantities(merge);
@@ -268,6 +268,7 @@ bool edits_merge(struct noted_level level, const hf_v1_stock *stock)
     const struct exported_level *exported = stock_list_exported(level.list, row);
     struct merge merge = {level, row, exported, stock, &level.list->lots, NULL, {.total = 0}};
     row->is_merged = true;
+    row->reactivates = exported->retired && !row->retired && !level.list->is_feed;
     row->is_observed = stock->observed_at_ms == row->as_of_ms;
     drop_unedited_marks(&merge);
     hf_v1_list_lot_stock_response *ledger_lots = NULL;

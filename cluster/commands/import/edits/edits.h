@@ -6,6 +6,7 @@
  * - An unedited cell is dropped.
  * - An edited cell is kept if the ledger still has the exported value, or if the file is a feed.
  *   A quantity that was set since the export, and has then moved back, counts as changed.
+ * - A retired stock level is reactivated only if its cell `retired` was cleared.
  * - Any other edit is dropped and listed, unless the ledger already has the new value.
  */
 #ifndef CLUSTER_EDITS_H

@@ -139,7 +139,7 @@ static void refuse_retired(struct stocks_import *run, size_t row)
     NOTE(run, &run->refused, row, "%s",
          stock_list_row(&run->list, row)->retired
              ? "is retired in the file, but not in the ledger; use holdfast stock retire"
-             : "is retired; to reactivate it, use --overwrite");
+             : "is retired; to sell it again, use holdfast stock set --reactivate");
 }
 
 static void refuse_used_id(struct stocks_import *run, size_t row)
@@ -152,12 +152,18 @@ static void refuse_used_id(struct stocks_import *run, size_t row)
 
 /* Returns true if the row may overwrite an existing stock level. Even with --overwrite, two kinds
  * of row may not:
- * - A retired row, because SetStock would put the level back on sale.
+ * - A retired row, because its units would go on sale if the level is active.
  * - A row with negative unassigned units, which the import can restore only in a new level. */
 static bool overwrites(const struct stocks_import *run, size_t item)
 {
     return run->import->overwrite && !stock_list_row(&run->list, item)->retired &&
            !has_negative_unassigned(run, item);
+}
+
+/* Returns true if the row's SetStock would put a retired stock level on sale. */
+static bool reactivates(const struct stocks_import *run, size_t item)
+{
+    return stock_list_row(&run->list, item)->reactivates || run->import->has_previous_rules;
 }
 
 /* Returns true if the row must not create its stock level. With --overwrite, a row that has a
@@ -314,6 +320,13 @@ static void check_existing(struct stocks_import *run, size_t item, const hf_stoc
     }
 }
 
+static void note_retirement(struct stocks_import *run, size_t item, enum outcome outcome)
+{
+    NOTE(run, &run->changes, item, "%s; to sell it, use holdfast stock set --reactivate",
+         outcome == OUTCOME_CREATED ? "is created as retired, as in its other warehouses"
+                                    : "stays retired");
+}
+
 /* Handles a successful SetStock. Returns false if the row's policy must be sent next. */
 static bool handle_applied(struct stocks_import *run, struct attempt attempt,
                            const hf_result *result)
@@ -326,6 +339,13 @@ static bool handle_applied(struct stocks_import *run, struct attempt attempt,
      * is a change, even if on_hand is still 0. */
     if (!result->replayed && row->shortfall > 0) {
         outcome = OUTCOME_CHANGED;
+    }
+    bool is_retired = result->stock != nullptr && hf_result_details(result)->retired;
+    if (is_retired && !row->retired && !run->was_applied[attempt.item]) {
+        note_retirement(run, attempt.item, outcome);
+    }
+    if (attempt.reply != NULL && attempt.reply->revived) {
+        NOTE(run, &run->changes, attempt.item, "was retired, and is on sale again");
     }
     if (attempt.reply != NULL) {
         add_removed_marks(&run->removed_marks, attempt.reply->removed_marks);
@@ -392,7 +412,8 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     }
     /* The level has changed since the export, but already has the file's quantity. The row is
      * not refused. */
-    if (equal && result->verdict == HF_VERSION_MISMATCH && !hf_result_details(result)->retired) {
+    if (equal && result->verdict == HF_VERSION_MISMATCH &&
+        !(hf_result_details(result)->retired && reactivates(run, attempt.item))) {
         return finish_stock(run, attempt, OUTCOME_UNCHANGED);
     }
     if (equal && result->verdict == HF_ALREADY_EXISTS) {
@@ -423,12 +444,15 @@ static void predict_change(struct stocks_import *run, size_t item, const hf_v1_s
     const struct import_policy present = {stock->low_stock_threshold, stock->safety_stock,
                                           stock->backorder_limit};
     bool is_met = import_policy_is_met(stock_list_row(&run->list, item)->policy, present);
-    bool revives = stock->retired && !stock_list_row(&run->list, item)->lacks_quantity;
+    bool sets_retired = stock->retired && !stock_list_row(&run->list, item)->lacks_quantity;
+    bool revives = sets_retired && reactivates(run, item);
     count_outcome(run, item,
                   level->changes || revives || !is_met ? OUTCOME_CHANGED : OUTCOME_UNCHANGED);
     add_removed_marks(&run->removed_marks, level->removed_marks);
     if (revives) {
         NOTE(run, &run->changes, item, "is retired, and would be reactivated");
+    } else if (sets_retired) {
+        note_retirement(run, item, OUTCOME_CHANGED);
     }
     if (level->changes) {
         note_predicted_change(LEVEL(run, &run->changes, item), stock, level);
@@ -485,7 +509,7 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_l
         check_existing(run, item, stock, hf_stock_list_details(levels, at));
     } else if (!overwrites(run, item)) {
         refuse_existing(run, item, stock);
-    } else if (has_other_version && (!equal || message->retired)) {
+    } else if (has_other_version && (!equal || (message->retired && reactivates(run, item)))) {
         refuse_version_mismatch(run, item, stock);
     } else if (has_other_version) {
         /* The ledger would refuse the SetStock, but the policy would still be sent. */
@@ -688,7 +712,7 @@ static bool send_rows(struct stocks_import *run)
         .count = count,
         .what = readable_plural(count, "stock level", "stock levels"),
         .import_id = run->id,
-        .needs_replies = has_side_effects || run->list.bases.len > 0,
+        .needs_replies = run->import->overwrite || run->list.bases.len > 0,
         .user = run,
         .is_skipped = is_skipped,
         .make = make_row_command,

@@ -247,6 +247,7 @@ static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *t
     request.transfer_id = id;
     request.to_warehouse = transfer->to_warehouse;
     request.from_outside = transfer->from_outside;
+    request.reuse_id = transfer->from_outside; /* import_one has looked for a repetition */
     request.from_condition = transfer->condition;
     request.force = force;
     request_set_lots(&request, &transfer->lots);

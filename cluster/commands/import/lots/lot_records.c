@@ -81,10 +81,27 @@ static bool send_pass(struct pass *pass)
     return good;
 }
 
-/* Importing a lot's quantity creates the lot, but does not recall it. */
-static bool may_need_command(const struct file_lot *lot)
+static struct id_table skus_with_recalls(const struct lot_rows *lots)
 {
-    return !lot->is_in_group || lot->is_recalled;
+    struct id_table skus = {};
+    for (uint32_t i = 0; i < lot_rows_count(lots); i++) {
+        if (lot_rows_lot(lots, i)->is_recalled) {
+            id_table_add(&skus, bytes_of_string(lot_rows_name(lots, i).sku));
+        }
+    }
+    return skus;
+}
+
+/* Importing a lot's quantity creates the lot, but does not recall it. That is refused if its name
+ * resembles a recalled lot's, so an export's lots are created before their SKU's recalls. */
+static bool may_need_command(const struct lot_rows *lots, uint32_t number,
+                             const struct id_table *recalled_skus)
+{
+    const struct file_lot *lot = lot_rows_lot(lots, number);
+    uint32_t found;
+    return !lot->is_in_group || lot->is_recalled ||
+           (lot->is_exported &&
+            id_table_find(recalled_skus, bytes_of_string(lot_rows_name(lots, number).sku), &found));
 }
 
 /* Compares one lot with the ledger. Adds the lot to `put` if it must be created, to `block` if it
@@ -94,9 +111,6 @@ static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
                      struct noted_rows *date_conflicts)
 {
     const struct file_lot *lot = lot_rows_lot(&put->list->lots, number);
-    if (!may_need_command(lot)) {
-        return true;
-    }
     hf_named_lot name = lot_rows_name(&put->list->lots, number);
     const struct known_lot *known = known_lot_read(put->import->cli, &put->list->lots, &name);
     if (known == NULL) {
@@ -118,13 +132,15 @@ bool import_lot_records(const struct import *import, const struct stock_list *li
     struct pass put = {.import = import, .list = list, .kind = HF_PUT_LOT};
     struct pass block = {.import = import, .list = list, .kind = HF_BLOCK_LOT};
     struct noted_rows date_conflicts = {0};
+    struct id_table recalled_skus = skus_with_recalls(&list->lots);
     uint32_t lookups = 0; /* including those of predict_lots */
     for (uint32_t i = 0; i < lot_rows_count(&list->lots); i++) {
-        lookups += import->dry_run || may_need_command(lot_rows_lot(&list->lots, i));
+        lookups += import->dry_run || may_need_command(&list->lots, i, &recalled_skus);
     }
     bool good = known_lots_prefetch(import->cli, &list->lots, lookups);
     for (uint32_t i = 0; good && i < lot_rows_count(&list->lots); i++) {
-        good = plan_lot(i, &put, &block, &date_conflicts);
+        good = !may_need_command(&list->lots, i, &recalled_skus) ||
+               plan_lot(i, &put, &block, &date_conflicts);
     }
     good = good && send_pass(&put) && send_pass(&block);
     noted_rows_report(&date_conflicts, import,
@@ -134,6 +150,7 @@ bool import_lot_records(const struct import *import, const struct stock_list *li
                       import->dry_run ? "the lot would be recalled in all warehouses"
                                       : "the lot was recalled in all warehouses; undo does not "
                                         "lift that");
+    id_table_free(&recalled_skus);
     buffer_free(&put.lots);
     buffer_free(&block.lots);
     return good;

@@ -124,9 +124,12 @@ static bool has_edited_units(const struct stock_reader *reader, const struct sto
 void exported_rows_take_recall(const struct stock_reader *reader, uint32_t lot)
 {
     const struct lot_rows *lots = &reader->list->lots;
-    if (reader->is_exported_row && reader->exported.recalled != 0 &&
+    if (reader->is_exported_row &&
         bytes_equal(reader->exported.lot, bytes_of_string(lot_rows_name(lots, lot).lot))) {
-        lot_rows_lot(lots, lot)->has_unedited_recall = true;
+        struct file_lot *exported = lot_rows_lot(lots, lot);
+        exported->is_exported = true;
+        exported->has_unedited_recall =
+            exported->has_unedited_recall || reader->exported.recalled != 0;
     }
 }
 

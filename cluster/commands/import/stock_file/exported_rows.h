@@ -28,7 +28,7 @@ void exported_rows_skip(struct stock_reader *reader);
  * a cell that is damaged beyond recognition. The latter is an error unless the list is a feed. */
 void exported_rows_finish(struct stock_reader *reader);
 
-/* Notes whether the current row's lot, which has this number, was exported as recalled. */
+/* Notes whether the current row's lot, which has this number, was exported, and as recalled. */
 void exported_rows_take_recall(const struct stock_reader *reader, uint32_t lot);
 
 /* Adds the exported values of another row of the same stock level. */
