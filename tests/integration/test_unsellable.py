@@ -75,6 +75,16 @@ class Files(FeedCase):
         self.holdfast("lot", "unblock", "M", "L1")
         self.assert_imports(store, {"M@7": 8}, "--warehouse", 7, "--sum-duplicates")
 
+    def test_a_new_lot_that_resembles_a_recalled_one(self):
+        self.stock("set", "M", 3, "--lot", "AB-123")
+        self.holdfast("lot", "block", "M", "AB-123")
+        content = "sku,warehouse,lot,expires,on_hand\nM,2,AB123,,5\nM,3,AB124,,6\nT,2,AB123,,7\n"
+        self.assertEqual(self.agreed(content, status=REFUSED), {"created": 2, "refused": 1})
+        self.assertEqual(self.apply(content, status=REFUSED), {"unchanged": 2, "refused": 1})
+        self.assertIn("holdfast lot put", self.load(content, status=REFUSED))
+        self.holdfast("lot", "put", "M", "AB123", "--expires", "none")
+        self.assertEqual(self.agreed(content), {"created": 1, "unchanged": 2})
+
     def test_marks_that_were_removed_after_the_feed(self):
         for sku in ("SCRAPPED", "REPAIRED", "MORE", "BEFORE"):
             self.stock("set", sku, 10, "--damaged", 2)

@@ -64,8 +64,7 @@ void note_predicted_limit(struct noted_level level, const struct ledger_rules *r
                           const struct level_prediction *prediction)
 {
     if (prediction->verdict == HF_LOT_CONFLICT) {
-        NOTE(level, "would be refused: LOT_CONFLICT: %s; to change the date, run: holdfast lot put",
-             prediction->lots->conflict);
+        NOTE(level, "would be refused: LOT_CONFLICT: %s", prediction->lots->conflict);
         return;
     }
     NOTE(level,

@@ -46,6 +46,9 @@ bool blocked_lots_read(struct blocked_lots *lots, struct cli *cli, int64_t now_m
         }
         for (size_t i = 0; lots->is_complete && i < page->count; i++) {
             const hf_v1_lot *lot = page->items[i];
+            if (lot->recalled) {
+                id_table_add(&lots->recalled_skus, bytes_of_string(lot->sku));
+            }
             if (lot->recalled || (lot->expires_at_ms != 0 && lot->expires_at_ms <= now_ms)) {
                 blocked_lots_add(lots, bytes_of_string(lot->sku), bytes_of_string(lot->lot));
             }
@@ -56,5 +59,6 @@ bool blocked_lots_read(struct blocked_lots *lots, struct cli *cli, int64_t now_m
 
 void blocked_lots_free(struct blocked_lots *lots)
 {
+    id_table_free(&lots->recalled_skus);
     id_table_free(&lots->keys);
 }

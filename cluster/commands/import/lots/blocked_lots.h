@@ -11,7 +11,8 @@
 /* Must be zero-initialized. */
 struct blocked_lots {
     bool is_complete; /* set it to supply the lots with blocked_lots_add, instead of reading them */
-    struct id_table keys; /* private */
+    struct id_table recalled_skus; /* the SKUs with a recalled lot, if the lots were read */
+    struct id_table keys;          /* private */
 };
 
 /* Reads the lots, unless they are complete. Returns false after reporting a failed call. */

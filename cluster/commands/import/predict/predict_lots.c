@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "cli/checks/recalled_lots.h"
 #include "commands/import/lots/known_lots.h"
 #include "commands/import/lots/lot_reads.h"
 
@@ -66,8 +67,42 @@ static void compare_dates(struct lot_prediction *prediction, const hf_named_lot 
     if (stated->expires != NULL && known[0] != '\0' && strcmp(stated->expires, known) != 0) {
         prediction->differs = true;
         snprintf(prediction->conflict, sizeof prediction->conflict,
-                 "lot %s already exists with the expiry date %s", stated->lot, known);
+                 "lot %s already exists with the expiry date %s; to change the date, run: holdfast "
+                 "lot put",
+                 stated->lot, known);
     }
+}
+
+/* Predicts the refusal of an unknown lot whose name resembles a recalled lot's. An export's lots
+ * are created beforehand (lot_records.c). Returns false after reporting a failed call. */
+static bool compare_with_recalls(struct comparison *comparison, const hf_named_lot *stated)
+{
+    const struct import *import = comparison->import;
+    const struct file_lot *lot = lot_rows_find(comparison->rows, stated->sku, stated->lot);
+    uint32_t found;
+    if (import->has_previous_rules || lot->is_exported || lot->is_recalled) {
+        return true;
+    }
+    if (!blocked_lots_read(import->blocked_lots, import->cli, import->now_ms)) {
+        return false;
+    }
+    if (!id_table_find(&import->blocked_lots->recalled_skus, bytes_of_string(stated->sku),
+                       &found)) {
+        return true;
+    }
+    hf_verdict verdict = HF_OK;
+    struct error error;
+    const char *recalled =
+        find_recalled_lookalike(import->cli, stated->sku, stated->lot, &verdict, &error);
+    if (verdict != HF_OK) {
+        cli_fail_call(import->cli, verdict, error.text, nullptr);
+    } else if (recalled != nullptr) {
+        snprintf(comparison->prediction->conflict, sizeof comparison->prediction->conflict,
+                 "the new lot %s resembles the recalled lot %s; use that name, or if it is another "
+                 "lot, create it with: holdfast lot put",
+                 stated->lot, recalled);
+    }
+    return verdict == HF_OK;
 }
 
 static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *stated)
@@ -77,7 +112,7 @@ static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *s
         .sku = stated->sku, .lot = stated->lot, .expires_at_ms = stated->expires_at_ms};
     if (import->dry_run) {
         const struct known_lot *known = known_lot_read(import->cli, comparison->rows, stated);
-        if (known == NULL) {
+        if (known == NULL || (!known->exists && !compare_with_recalls(comparison, stated))) {
             return false;
         }
         if (known->exists) {

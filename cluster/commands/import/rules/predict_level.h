@@ -27,9 +27,9 @@ struct lot_prediction {
      * it therefore adds to the row's quantity.
      */
     int64_t kept;
-    int64_t blocked;               /* the blocked units afterwards */
-    char change[LOT_NOTE_BYTES];   /* describes largest_change */
-    char conflict[LOT_NOTE_BYTES]; /* describes a date that differs; otherwise empty */
+    int64_t blocked;                   /* the blocked units afterwards */
+    char change[LOT_NOTE_BYTES];       /* describes largest_change */
+    char conflict[2 * LOT_NOTE_BYTES]; /* the cause of a LOT_CONFLICT and its fix, or empty */
     bool omits_blocked_lots;
     /*
      * A probable typo. `misspelled` is a new lot in the file, and `resembled` is an existing lot
