@@ -9,7 +9,7 @@
 
 #include "commands/import/guards/locations.h"
 #include "commands/import/guards/unread_columns.h"
-#include "commands/import/lots/blocked_lots.h"
+#include "commands/import/rules/blocked_lots.h"
 #include "commands/stock/net_figure.h"
 #include "files/line_errors.h"
 #include "files/table_file.h"
