@@ -50,6 +50,9 @@ static void print_message(const struct cli *cli, const char *format, va_list arg
     struct buffer line = {0};
     char text[2048];
     vsnprintf(text, sizeof text, format, arguments);
+    if (cli->transcript != nullptr) {
+        buffer_append(cli->transcript, text, strlen(text) + 1);
+    }
     if (cli->messages != NULL) {
         append_printable(cli->messages, bytes_of_string(text));
         buffer_append(cli->messages, "\n", 1);

@@ -50,7 +50,8 @@ struct collector {
 struct cli {
     const struct command_syntax *syntax;
     const struct collector *collector; /* NULL unless this is a line of a batch */
-    struct buffer *messages; /* if set, collects errors and notes as lines, in place of stderr */
+    struct buffer *messages;   /* if set, collects errors and notes as lines, in place of stderr */
+    struct buffer *transcript; /* if set, gets a copy of each message, which ends with a NUL */
     struct reading reading;
     struct arguments arguments;
     const char *endpoints;

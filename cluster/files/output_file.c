@@ -3,6 +3,7 @@
 #include "output_file.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -60,6 +61,27 @@ bool output_file_compress(struct output_file *output, struct error *error)
     output->underlying = output->file;
     output->file = compressing;
     return true;
+}
+
+FILE *output_file_open_scratch(const struct output_file *output, struct error *error)
+{
+    if (output->part == nullptr) {
+        error_set(error, "%.300s is not a regular file, which this format needs", output->path);
+        return nullptr;
+    }
+    struct buffer path = {};
+    buffer_printf(&path, "%s.XXXXXX", output->path);
+    buffer_append(&path, "", 1);
+    int fd = mkostemp((char *)path.data, O_CLOEXEC);
+    FILE *file = fd >= 0 && unlink((char *)path.data) == 0 ? fdopen(fd, "w+") : nullptr;
+    if (file == nullptr) {
+        fail(output->path, error);
+        if (fd >= 0) {
+            close(fd);
+        }
+    }
+    buffer_free(&path);
+    return file;
 }
 
 /* Closes the compressing stream, if any, which writes the end of its data. */

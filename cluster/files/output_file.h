@@ -27,6 +27,9 @@ struct output_file {
 /* Compresses everything that is written with gzip. Call it before the first write. On failure,
  * abandons the file and returns false. */
 [[nodiscard]] bool output_file_compress(struct output_file *output, struct error *error);
+/* Opens a nameless file for writing and reading beside the output, where it takes disk space and
+ * not, as in some temporary directories, memory. The output must be a regular file. */
+FILE *output_file_open_scratch(const struct output_file *output, struct error *error);
 /* Syncs, closes and renames the file. On failure, removes the temporary file and returns false. */
 [[nodiscard]] bool output_file_finish(struct output_file *output, struct error *error);
 /* Closes the file and removes the temporary file. */

@@ -20,6 +20,14 @@
 
 #define XLSX_MEMORY_BYTES (60u << 20)
 
+/* Facts about the format that the writer needs too. */
+constexpr uint64_t XLSX_ROWS = 1 << 20;        /* the standard's limit for one sheet */
+constexpr int64_t XLSX_UNIX_EPOCH_DAY = 25569; /* the day number of 1970-01-01 */
+#define XLSX_DECLARATION    "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n"
+#define XLSX_MAIN_NAMESPACE "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
+/* A text with this cell style is read with a guard (see cell.h), if it needs one. */
+#define XLSX_EXACT_STYLE "Holdfast exact text"
+
 struct xlsx;
 
 /* Reads the whole source and opens the workbook. Returns NULL on failure. An open workbook has at

@@ -16,13 +16,11 @@
 #include "cell.h"
 #include "xlsx_format.h"
 
-#define ROWS_MAX    (1u << 20) /* the standard's limit for one sheet */
 #define FORMATS_MAX 4096
 #define STYLES_MAX  (1u << 16)
 
 #define SECONDS_PER_DAY 86400
-/* The day number of 1970-01-01 in each of the two date systems. */
-#define UNIX_EPOCH_DAY_1900 25569
+/* The day number of 1970-01-01 in the other date system. */
 #define UNIX_EPOCH_DAY_1904 24107
 /* Day numbers below this have a four-digit year. */
 #define DAYS_MAX 2900000
@@ -35,7 +33,8 @@ enum { STYLE_GENERAL = 0, STYLE_DATE = -1, STYLE_DATE_TIME = -2, STYLE_MONTH = -
 struct number_format {
     unsigned long id;
     int8_t style;
-    size_t code_at; /* the offset of its code in cells.codes, or NO_CODE */
+    size_t code_at;            /* the offset of its code in cells.codes, or NO_CODE */
+    unsigned long named_style; /* of a cell style: the one that it is based on */
 };
 #define NO_CODE SIZE_MAX
 /* The id of the built-in format 0.00. */
@@ -74,30 +73,57 @@ static bool on_text(void *user, struct bytes text, struct error *error)
            error_set(error, "a cell exceeds the limit of 128 KiB");
 }
 
-/* Returns true if an escape such as _x000D_ starts at `at`. Workbooks use these escapes for
- * characters that XML cannot contain, and _x005F_ for the underscore. Only the escapes of ASCII
- * characters, _x0000_ to _x007F_, are recognized. */
-static bool is_escape(struct bytes text, size_t at)
+/* Decodes the escape, such as _x000D_, with which the text begins, and returns false if there is
+ * none. Workbooks use these escapes for characters that XML cannot contain, and _x005F_ for the
+ * underscore. Only those of ASCII characters, U+FFFE and U+FFFF are recognized. */
+static bool decode_escape(struct bytes text, struct buffer *decoded)
 {
-    return text.len - at >= 7 && memcmp(text.data + at, "_x00", 4) == 0 &&
-           text.data[at + 4] >= '0' && text.data[at + 4] < '8' && isxdigit(text.data[at + 5]) &&
-           text.data[at + 6] == '_';
+    if (bytes_begin_with(text, BYTES_LITERAL("_xFFFE_")) ||
+        bytes_begin_with(text, BYTES_LITERAL("_xFFFF_"))) {
+        buffer_append(decoded, text.data[5] == 'E' ? "\xef\xbf\xbe" : "\xef\xbf\xbf", 3);
+        return true;
+    }
+    if (text.len < 7 || memcmp(text.data, "_x00", 4) != 0 || text.data[4] < '0' ||
+        text.data[4] >= '8' || !isxdigit(text.data[5]) || text.data[6] != '_') {
+        return false;
+    }
+    uint8_t byte = (uint8_t)strtoul((const char *)text.data + 2, nullptr, 16);
+    buffer_append(decoded, &byte, 1);
+    return true;
 }
 
-/* Appends the text as a quoted CSV field, with its escapes decoded. */
-static void append_quoted(struct buffer *csv, struct bytes text)
+/* The result is valid until the next call. */
+static struct bytes without_escapes(struct xlsx_cells *cells, struct bytes text)
 {
-    buffer_append(csv, "\"", 1);
+    if (text.len == 0 || memchr(text.data, '_', text.len) == nullptr) {
+        return text;
+    }
+    buffer_clear(&cells->decoded);
     for (size_t i = 0; i < text.len; i++) {
-        uint8_t byte = text.data[i];
-        if (byte == '_' && is_escape(text, i)) {
-            byte = (uint8_t)strtoul((const char *)text.data + i + 2, NULL, 16);
+        if (text.data[i] == '_' &&
+            decode_escape(bytes_of(text.data + i, text.len - i), &cells->decoded)) {
             i += strlen("x000D_");
+        } else {
+            buffer_append(&cells->decoded, &text.data[i], 1);
         }
-        if (byte == '"') {
+    }
+    return buffer_bytes(&cells->decoded);
+}
+
+/* Appends the current cell's text as a quoted CSV field. */
+static void append_quoted(struct xlsx_cells *cells, struct bytes escaped)
+{
+    struct buffer *csv = &cells->csv;
+    struct bytes text = without_escapes(cells, escaped);
+    buffer_append(csv, "\"", 1);
+    if (cells->is_exact && cell_needs_guard(text)) {
+        buffer_append(csv, "'", 1);
+    }
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.data[i] == '"') {
             buffer_append(csv, "\"", 1); /* a quote is doubled */
         }
-        buffer_append(csv, &byte, 1);
+        buffer_append(csv, &text.data[i], 1);
     }
     buffer_append(csv, "\"", 1);
 }
@@ -202,12 +228,12 @@ static struct number_format find_format(const struct xlsx_cells *cells, unsigned
             return formats[i];
         }
     }
-    return (struct number_format){id, built_in_style(id), NO_CODE};
+    return (struct number_format){id, built_in_style(id), NO_CODE, 0};
 }
 
 static void add_format(struct xlsx_cells *cells, unsigned long id, const char *code)
 {
-    struct number_format format = {id, style_of_code(code), NO_CODE};
+    struct number_format format = {id, style_of_code(code), NO_CODE, 0};
     if (strlen(code) <= XLSX_CODE_BYTES) {
         format.code_at = cells->codes.len;
         buffer_append(&cells->codes, code, strlen(code) + 1);
@@ -221,9 +247,11 @@ static void select_style(struct xlsx_cells *cells, unsigned long index)
     const struct number_format *styles = (const void *)cells->styles.data;
     cells->style = STYLE_GENERAL;
     cells->format = NULL;
+    cells->is_exact = false;
     if (index >= cells->styles.len / sizeof *styles) {
         return;
     }
+    cells->is_exact = cells->exact_style != 0 && styles[index].named_style == cells->exact_style;
     cells->style = styles[index].style;
     if (styles[index].code_at != NO_CODE) {
         cells->format = (const char *)cells->codes.data + styles[index].code_at;
@@ -240,7 +268,11 @@ static bool start_style(void *user, const char *name, const char **attributes, s
         add_format(cells, id, xml_attribute(attributes, "formatCode"));
     } else if (equals(name, "xf") && cells->in_styles) {
         struct number_format format = find_format(cells, id);
+        format.named_style = strtoul(xml_attribute(attributes, "xfId"), nullptr, 10);
         buffer_append(&cells->styles, &format, sizeof format);
+    } else if (equals(name, "cellStyle") &&
+               equals(xml_attribute(attributes, "name"), XLSX_EXACT_STYLE)) {
+        cells->exact_style = strtoul(xml_attribute(attributes, "xfId"), nullptr, 10);
     }
     cells->in_styles = cells->in_styles || equals(name, "cellXfs");
     return (cells->formats.len <= FORMATS_MAX * sizeof(struct number_format) &&
@@ -264,7 +296,7 @@ static void append_date(struct xlsx_cells *cells, double days)
 {
     char text[32];
     struct tm tm;
-    int epoch_day = cells->counts_from_1904 ? UNIX_EPOCH_DAY_1904 : UNIX_EPOCH_DAY_1900;
+    int epoch_day = cells->counts_from_1904 ? UNIX_EPOCH_DAY_1904 : (int)XLSX_UNIX_EPOCH_DAY;
     time_t seconds = (time_t)llround((days - epoch_day) * SECONDS_PER_DAY);
     gmtime_r(&seconds, &tm);
     size_t len = strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S", &tm);
@@ -277,7 +309,7 @@ static void append_number(struct xlsx_cells *cells, const char *text, struct xls
     char *rest;
     double value = strtod(text, &rest);
     if (*rest != '\0' || !isfinite(value)) {
-        append_quoted(&cells->csv, bytes_of_string(text));
+        append_quoted(cells, bytes_of_string(text));
     } else if (cells->style < 0 && value >= 0 && value < DAYS_MAX) {
         /* The negative styles are those of dates. */
         append_date(cells, value);
@@ -406,7 +438,7 @@ static bool refuse_cell(const struct xlsx_cells *cells, struct error *error, con
 static bool start_row(struct xlsx_cells *cells, const char *address, struct error *error)
 {
     uint64_t row = *address != '\0' ? strtoull(address, NULL, 10) : cells->row + 1;
-    if (row <= cells->row || row > ROWS_MAX) {
+    if (row <= cells->row || row > XLSX_ROWS) {
         return refuse_cell(cells, error,
                            "the next row is out of order or beyond the limit of 1,048,576 rows");
     }
@@ -468,7 +500,7 @@ static bool append_value(struct xlsx_cells *cells, const char *text, struct xlsx
     } else if (cells->type == 's' && !find_string(cells, text, &value)) {
         return refuse_cell(cells, error, "a cell's text is missing; save the workbook again");
     } else {
-        append_quoted(&cells->csv, value);
+        append_quoted(cells, value);
         description->type = cells->type == 'd' ? XLSX_DATE : XLSX_TEXT;
     }
     return true;
@@ -578,4 +610,5 @@ void xlsx_cells_free(struct xlsx_cells *cells)
     buffer_free(&cells->formats);
     buffer_free(&cells->styles);
     buffer_free(&cells->text);
+    buffer_free(&cells->decoded);
 }

@@ -33,13 +33,15 @@ struct xlsx_cells {
     struct buffer formats;     /* the workbook's custom number formats */
     struct buffer codes;       /* the NUL-terminated format strings, such as "0.00" */
     struct buffer styles;      /* the number format of each cell style */
+    unsigned long exact_style; /* the number of the named style XLSX_EXACT_STYLE, or 0 */
     /* Whether the parser is inside the list of cell styles, a phonetic annotation, or an element
      * whose text is collected. */
     bool in_styles;
     bool in_phonetics;
     bool in_text;
-    struct buffer text; /* the text of the current cell or shared string */
-    uint64_t row;       /* the current row, counted from 1 */
+    struct buffer text;    /* the text of the current cell or shared string */
+    struct buffer decoded; /* that text without its escapes */
+    uint64_t row;          /* the current row, counted from 1 */
     /* The size of the current row's CSV so far. */
     size_t row_bytes;
     size_t column; /* the current column, counted from 1 */
@@ -53,6 +55,7 @@ struct xlsx_cells {
     /* The cell's number format string, or NULL. */
     const char *format;
     bool has_formula;
+    bool is_exact;        /* true if the cell has XLSX_EXACT_STYLE */
     size_t filled_column; /* the last column of the row that has its value in `csv`; 0 if none */
     size_t next_range;    /* the first entry of ranges.merged below the current row */
     struct merged_cell merged[CSV_FIELDS]; /* the latest merged cell of each column */

@@ -34,15 +34,17 @@ static json_t *read_line(struct error *error)
 
 static bool take_purpose(struct reader_request *request, const char *name, struct error *error)
 {
-    static const char *const names[] = {
-        [READER_IMPORT] = "import", [READER_COUNT] = "count", [READER_COSTS] = "costs"};
+    static const char *const names[] = {[READER_IMPORT] = "import",
+                                        [READER_COUNT] = "count",
+                                        [READER_COSTS] = "costs",
+                                        [READER_WORKBOOK] = "workbook"};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if (strcmp(names[i], name) == 0) {
             request->purpose = (enum reader_purpose)i;
             return true;
         }
     }
-    return error_set(error, "the request's purpose must be import, count or costs");
+    return error_set(error, "the request's purpose must be import, count, costs or workbook");
 }
 
 static bool take_warehouses(const json_t *warehouses, struct error *error)
@@ -149,6 +151,7 @@ bool reader_request_read(struct reader_request *request, struct table_input *inp
                        &warehouses) != 0) {
         return error_set(error, "the request is invalid: %s", why.text);
     }
+    request->summary = json_object_get(request->json, "summary");
     return take_purpose(request, purpose, error) && take_warehouses(warehouses, error) &&
            take_blocked_lots(json_object_get(request->json, "blockedLots"), &input->blocked_lots,
                              error) &&

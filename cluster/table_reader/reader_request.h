@@ -6,13 +6,14 @@
 
 #include "commands/import/table_input.h"
 
-enum reader_purpose { READER_IMPORT, READER_COUNT, READER_COSTS };
+enum reader_purpose { READER_IMPORT, READER_COUNT, READER_COSTS, READER_WORKBOOK };
 
 /* Must be zero-initialized. The request owns the strings that reader_request_read stores in a
  * table_input. */
 struct reader_request {
     const char *name; /* the name of the uploaded file */
     enum reader_purpose purpose;
+    const json_t *summary; /* of a workbook; may be nullptr */
 
     /* private */
     json_t *json;

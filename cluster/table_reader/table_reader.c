@@ -13,6 +13,7 @@
 #include "reader_request.h"
 #include "reader_rows.h"
 #include "reader_text.h"
+#include "reader_workbook.h"
 
 /* ---- the header ---- */
 
@@ -165,6 +166,7 @@ int table_reader_run(void)
     struct reader_request request = {0};
     struct line_errors errors = {0};
     struct buffer notes = {0};
+    struct buffer workbook = {};
     struct error error;
     const struct command_syntax syntax = {.name = "import", .operands = ""};
     struct cli cli = {.syntax = &syntax, .messages = &notes, .endpoints = ""};
@@ -172,6 +174,10 @@ int table_reader_run(void)
     json_object_begin(json);
     if (!reader_request_read(&request, &input, &error)) {
         line_errors_add(&errors, 0, error.text);
+    } else if (request.purpose == READER_WORKBOOK) {
+        if (!reader_workbook_write(request.summary, &workbook, &error)) {
+            line_errors_add(&errors, 0, error.text);
+        }
     } else if (!table_input_begin(&input, &cli, "-")) {
         /* table_input_begin wrote its error to `notes` as the only line. Replace the newline with a
          * NUL. */
@@ -190,6 +196,10 @@ int table_reader_run(void)
     write_stops(json, &errors);
     json_object_end(json);
     json_line_end();
+    if (workbook.len > 0) {
+        fwrite(workbook.data, 1, workbook.len, stdout);
+    }
+    buffer_free(&workbook);
     buffer_free(&notes);
     line_errors_free(&errors);
     table_input_end(&input);

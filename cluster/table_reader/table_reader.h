@@ -18,6 +18,12 @@
  * file or the request is refused, the object's "stops" array lists the errors, and the exit status
  * is still 0.
  *
+ * The purpose "workbook" writes a file instead. The request is followed by JSON Lines, optionally
+ * compressed with gzip: an array of headings, and then an array of cells for each row. Its optional
+ * "summary" has the rows of a second sheet, which begin with a label. A cell is a text, a number,
+ * null, {"decimal": 12}, {"percent": 0.25}, {"date": "2026-12-31"} or {"time": UNIX_MILLISECONDS}.
+ * The reply is a line of JSON with the "stops", which the workbook follows if there are none.
+ *
  * The request is untrusted. For that reason, no option can name another file, and this mode never
  * contacts the cluster.
  */

@@ -427,7 +427,7 @@ class FileNames(ExportCase):
 
     def test_other_formats_are_refused(self):
         self.stock("set", "A", 1)
-        for name in ("h.parquet", "h.XLSX", "h.csv.zst", "h.zip", "h.parquet.gz", "h.tar.gz", "h.jsonl", "h.json.gz"):
+        for name in ("h.parquet", "h.XLSB", "h.csv.zst", "h.zip", "h.parquet.gz", "h.tar.gz", "h.jsonl", "h.json.gz"):
             (self.directory / name).write_text("before")
             for command in ("export history", "export stock", "report abc"):
                 run = self.holdfast(*command.split(), self.directory / name, status=USAGE)

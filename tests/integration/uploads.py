@@ -46,20 +46,23 @@ class Upload:
         return self
 
     def result(self) -> Any:
-        """Returns the reply's JSON, or raises the error that ends the stream."""
+        return json.loads(self.message())
+
+    def message(self) -> bytes:
+        """Returns the reply's message, or raises the error that ends the stream."""
         try:
             body = self.connection.getresponse().read()
         finally:
             self.connection.close()
-        reply = None
+        reply = b"null"
         while body:
             flags, length = PREFIX.unpack_from(body)
-            message = json.loads(body[PREFIX.size : PREFIX.size + length])
+            message = body[PREFIX.size : PREFIX.size + length]
             body = body[PREFIX.size + length :]
             if flags != END_OF_STREAM:
                 reply = message
-            elif "error" in message:
-                raise UploadError(message["error"]["code"], message["error"]["message"])
+            elif error := json.loads(message).get("error"):
+                raise UploadError(error["code"], error["message"])
         return reply
 
 

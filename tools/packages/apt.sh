@@ -93,6 +93,7 @@ readonly GATE_PACKAGES=(
 readonly FULL_PACKAGES=(
     debhelper
     fakeroot
+    libreoffice-calc-nogui
     mariadb-client-core
     mariadb-server-core
     nginx
@@ -105,6 +106,7 @@ readonly FULL_PACKAGES=(
     python3-botocore
     python3-confluent-kafka
     python3-pika
+    python3-uno
     redis-tools
     sqlite3
 )

@@ -280,7 +280,7 @@ static void write_rows(struct report_output *output, void *plan)
             report_text(output, abc_class_names[level->abc_class]);
             report_int(output, level->on_hand);
             if (level->counted_at_ms != 0) {
-                report_text(output, date_text(level->counted_at_ms, date));
+                report_date(output, date_text(level->counted_at_ms, date));
             } else {
                 report_none(output);
             }

@@ -1,6 +1,6 @@
 /*
  * export.c - the code that all exports share. An export writes its
- * rows page by page, as CSV or JSON Lines, to a file or to standard output.
+ * rows page by page, as CSV or JSON Lines, to a file or to standard output, or as a workbook.
  *
  * An export is not a snapshot. Each page shows the ledger at the time it was read, and is never
  * older than the previous page. Each row records its log index.
@@ -98,15 +98,18 @@ static bool open_output(struct export *export)
 
 static void close_output(struct export *export)
 {
+    struct cli *cli = export->cli;
     struct error error;
     progress_clear();
-    if (export->file.file == NULL) {
-        return;
+    if (export->file.file != nullptr) {
+        if (cli->exit_code != EXIT_CODE_DONE || export->is_unneeded) {
+            output_file_abandon(&export->file);
+        } else if (!output_file_finish(&export->file, &error)) {
+            cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
+        }
     }
-    if (export->cli->exit_code != EXIT_CODE_DONE || export->is_unneeded) {
-        output_file_abandon(&export->file);
-    } else if (!output_file_finish(&export->file, &error)) {
-        cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
+    if (export->finished != nullptr && cli->exit_code == EXIT_CODE_DONE) {
+        export->finished(export);
     }
 }
 
@@ -123,7 +126,62 @@ void export_run(struct cli *cli, void *user, const char *const *columns,
     write(&export);
     sheet_end(&export.sheet);
     close_output(&export);
-    if (export.finished != NULL && cli->exit_code == EXIT_CODE_DONE) {
-        export.finished(&export);
+}
+
+/* ---- workbooks ---- */
+
+static void write_workbook(struct export *export, FILE *scratch, const char *const *columns,
+                           void (*write)(struct export *export))
+{
+    struct cli *cli = export->cli;
+    struct xlsx_writer workbook;
+    struct error error;
+    xlsx_writer_begin(&workbook, scratch);
+    sheet_begin_workbook(&export->sheet, &workbook, columns);
+    write(export);
+    sheet_end(&export->sheet);
+    progress_clear();
+    if (cli->exit_code == EXIT_CODE_DONE &&
+        !xlsx_writer_finish(&workbook, export->file.file, &error)) {
+        cli_fail(cli, EXIT_CODE_USAGE, "%s: %s%s", cli->arguments.operands[0], error.text,
+                 error.kind == ERROR_ARGUMENT ? "; end the file's name with .csv to write CSV"
+                                              : "");
     }
+    export->is_too_large_to_import = !xlsx_writer_is_importable(&workbook);
+    export->sheet = (struct sheet){};
+    xlsx_writer_free(&workbook);
+}
+
+void export_warn_about_size(struct export *export)
+{
+    if (export->is_too_large_to_import) {
+        cli_note(export->cli, "warning: this workbook is too large to be edited and imported "
+                              "again; to do that, export CSV or fewer rows");
+    }
+}
+
+void export_run_or_workbook(struct cli *cli, void *user, const char *const *columns,
+                            void (*write)(struct export *export))
+{
+    struct export export = {.cli = cli, .user = user};
+    struct error error;
+    if (!export_names_file(cli) || !export_name_is_workbook(cli->arguments.operands[0])) {
+        export_run(cli, user, columns, write);
+        return;
+    }
+    if (export_as_json || cli->output == OUTPUT_JSON) {
+        cli_fail(cli, EXIT_CODE_USAGE,
+                 "an .xlsx file cannot contain JSON; end the file's name with .jsonl");
+        return;
+    }
+    FILE *scratch = output_file_open(&export.file, cli->arguments.operands[0], &error)
+                        ? output_file_open_scratch(&export.file, &error)
+                        : nullptr;
+    if (scratch == nullptr) {
+        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
+    } else {
+        write_workbook(&export, scratch, columns, write);
+        fclose(scratch);
+    }
+    close_output(&export);
 }

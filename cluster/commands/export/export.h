@@ -18,7 +18,8 @@ struct export
     struct output_file file; /* file.file is NULL when writing to standard output */
     struct sheet sheet;
     int64_t rows;
-    bool is_unneeded; /* true if there is nothing to write; an existing file is kept */
+    bool is_unneeded;            /* true if there is nothing to write; an existing file is kept */
+    bool is_too_large_to_import; /* set for a workbook, before `finished` is called */
     /* Called after a successful export, once the file is on disk. May be NULL. */
     void (*finished)(struct export *export);
     void *user; /* the subcommand's state */
@@ -43,6 +44,14 @@ bool export_names_file(const struct cli *cli);
 /* Opens the output, calls `write` to write all rows to export->sheet, and completes the file. */
 void export_run(struct cli *cli, void *user, const char *const *columns,
                 void (*write)(struct export *export));
+/* The same, but writes a workbook if the file's name ends with .xlsx. */
+void export_run_or_workbook(struct cli *cli, void *user, const char *const *columns,
+                            void (*write)(struct export *export));
+
+#define EXPORT_WORKBOOK_HELP "If its name ends with .xlsx, FILE is a workbook for spreadsheets."
+
+/* A `finished` callback for an export that is meant to be imported again. */
+void export_warn_about_size(struct export *export);
 
 /* Determines whether the export needs columns for lots. Sets *has_lots to true if the ledger has a
  * lot whose SKU matches the prefix in export_filter. Returns false after reporting a failed

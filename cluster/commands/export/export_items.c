@@ -11,6 +11,7 @@ static void write_all(struct export *export)
 {
     struct cli *cli = export->cli;
     struct pages pages = pages_of(cli, export->sheet.out);
+    export->finished = export_warn_about_size;
     while (pages_next(&pages)) {
         const hf_v1_search_items_request all = {
             .size = sizeof all, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
@@ -32,7 +33,7 @@ static void write_all(struct export *export)
 
 static void run_export(struct cli *cli)
 {
-    export_run(cli, NULL, columns, write_all);
+    export_run_or_workbook(cli, NULL, columns, write_all);
 }
 
 const struct subcommand export_items_subcommand = {
@@ -40,7 +41,8 @@ const struct subcommand export_items_subcommand = {
     .title = "Export the names and barcodes of SKUs",
     .operands = "[FILE]",
     .summary = "Export the items, sorted by SKU, to FILE or standard output.",
-    .details = "The file can be read by import. FILE is replaced only when the export is complete.",
+    .details = "The file can be read by import. FILE is replaced only when the export is "
+               "complete. " EXPORT_WORKBOOK_HELP,
     .examples = "holdfast export items items.csv\n",
     .options = OPTIONS(EXPORT_JSON_OPTION),
     .reads = true,

@@ -34,6 +34,11 @@ bool export_name_is_gzip(const char *path)
     return ends_with(bytes_of_string(path), GZIP);
 }
 
+bool export_name_is_workbook(const char *path)
+{
+    return ends_with(bytes_of_string(path), ".xlsx");
+}
+
 bool export_name_check(const char *path, bool as_json, struct error *error)
 {
     struct bytes name = bytes_of_string(path);

@@ -6,7 +6,9 @@
 
 /* Returns true if the name ends with .gz. */
 bool export_name_is_gzip(const char *path);
-/* Refuses a name that promises a format that the export would not have. */
+/* Returns true if the name ends with .xlsx. */
+bool export_name_is_workbook(const char *path);
+/* Refuses a name that promises a format that an export as text would not have. */
 [[nodiscard]] bool export_name_check(const char *path, bool as_json, struct error *error);
 
 #endif

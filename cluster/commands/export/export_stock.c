@@ -91,8 +91,8 @@ static void write_lot_cells(struct sheet *sheet, const hf_v1_lot *lot)
 {
     skip_to(sheet, "lot");
     sheet_text(sheet, lot->lot);
-    sheet_text(sheet, lot->expires);
-    sheet_time(sheet, lot->expires_at_ms);
+    sheet_date(sheet, lot->expires);
+    sheet_exact_time(sheet, lot->expires_at_ms);
     sheet_uint(sheet, lot->recalled);
 }
 
@@ -281,6 +281,7 @@ static void write_lots_without_rows(struct export *export)
 static void write_all(struct export *export)
 {
     const struct stock_export *run = export->user;
+    export->finished = export_warn_about_size;
     write_levels(export);
     if (run->is_by_lot && export->cli->exit_code == EXIT_CODE_DONE) {
         bool has_levels = export->cli->reading.has_rows;
@@ -319,7 +320,7 @@ static void run_export(struct cli *cli)
                                         .sku_prefix = export_filter.sku_prefix,
                                         .warehouse = export_filter.warehouse}};
     if (by_lot || export_detect_lots(cli, &run.is_by_lot)) {
-        export_run(cli, &run, run.is_by_lot ? lot_columns : plain_columns, write_all);
+        export_run_or_workbook(cli, &run, run.is_by_lot ? lot_columns : plain_columns, write_all);
     }
     if (cli->exit_code == EXIT_CODE_DONE) {
         warn_about_allocation(cli);
@@ -339,14 +340,15 @@ const struct subcommand export_stock_subcommand = {
     .operands = "[FILE]",
     .summary = "Export all stock levels, including retired ones, sorted by SKU and warehouse, to "
                "FILE or standard output.",
-    .details =
-        "The CSV can be opened in a spreadsheet and read by import (see Files in holdfast(1)). "
-        "The log_index column is the index at which a row was read; it is the same within each "
-        "page of 1,000 rows. The exported column lets import apply only the cells that you edit. "
-        "FILE is replaced only when the export is complete.\n\n"
-        "If the ledger has lots, each lot has a row of its own, and on_hand in the row of a stock "
-        "level is only its unassigned units.",
-    .examples = "holdfast export stock stock.csv\n",
+    .details = EXPORT_WORKBOOK_HELP
+    " Every format can be read by import (see Files in holdfast(1)). "
+    "The log_index column is the index at which a row was read; it is the same within each "
+    "page of 1,000 rows. The exported column lets import apply only the cells that you edit. "
+    "FILE is replaced only when the export is complete.\n\n"
+    "If the ledger has lots, each lot has a row of its own, and on_hand in the row of a stock "
+    "level is only its unassigned units.",
+    .examples = "holdfast export stock stock.csv\n"
+                "holdfast export stock stock.xlsx\n",
     .options = OPTIONS(EXPORT_JSON_OPTION, EXPORT_FILTER_OPTIONS,
                        FLAG_OPTION("by-lot", &by_lot,
                                    "Write the columns for lots even if the ledger has no lot yet")),

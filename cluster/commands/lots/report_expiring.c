@@ -100,7 +100,7 @@ static void write_rows(struct report_output *output, void *context)
     const struct expiring *report = context;
     for (size_t i = 0; i < report->count; i++) {
         const hf_v1_lot_stock *row = &report->rows[i];
-        report_text(output, row->expires);
+        report_date(output, row->expires);
         report_int(output, days_left(row->expires_at_ms - report->now_ms));
         report_text(output, row->sku);
         report_text(output, row->lot);
@@ -174,7 +174,7 @@ static void write_levels(struct report_output *output, void *context)
         report_warehouse(output, levels[i].warehouse);
         report_text(output, levels[i].sku);
         report_int(output, levels[i].sellable);
-        report_text(output, levels[i].expires);
+        report_date(output, levels[i].expires);
     }
     if (output->table != NULL) {
         table_flush(output->table);

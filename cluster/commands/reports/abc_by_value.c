@@ -93,7 +93,7 @@ static void write_rows(struct report_output *output, void *context)
             id_table_add(report->listed, bytes_of_string(sku->sku));
         }
     }
-    if (output->table != NULL || report_options.totals_only) {
+    if (report_begin_totals(output, report_options.totals_only)) {
         write_totals(output, ranking);
     }
     if (output->table != NULL) {

@@ -27,6 +27,7 @@ void cut_off_print(struct report_output *output, struct finality finality)
         return;
     }
     amount_print((uint64_t)report_options.request.cut_off_ms, amount_ms, cut_off, sizeof cut_off);
+    report_fact(output, "Cut-off", cut_off);
     if (cut_off_is_final(finality)) {
         report_remark(output, "final, with a cut-off of %s", cut_off);
     } else if (finality.final_ms != 0) {

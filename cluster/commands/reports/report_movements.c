@@ -171,7 +171,7 @@ static void write_footer(const struct movement_run *run, const hf_v1_get_report_
 {
     struct report_output *output = run->output;
     uint64_t estimated = run->totals.estimated_levels;
-    if (layout.is_table || report_options.totals_only) {
+    if (report_begin_totals(output, report_options.totals_only)) {
         write_totals(run);
     }
     if (layout.is_table) {

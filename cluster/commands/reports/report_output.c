@@ -11,8 +11,50 @@
 #include "output/readable.h"
 #include "unit_costs.h"
 
-/* The caller's callback, passed through export_run to write_sheet. A sheet is the output for CSV
- * and JSON lines. */
+/* Returns the second sheet of a workbook, or nullptr for the other formats. */
+static struct xlsx_grid *summary_of(const struct report_output *output)
+{
+    bool is_workbook = output->sheet != nullptr && output->sheet->workbook != nullptr;
+    return is_workbook ? &output->sheet->workbook->summary : nullptr;
+}
+
+void report_fact(struct report_output *output, const char *label, const char *text)
+{
+    struct xlsx_grid *summary = summary_of(output);
+    if (summary != nullptr) {
+        xlsx_grid_heading(summary, label);
+        xlsx_grid_text(summary, bytes_of_string(text));
+        xlsx_grid_end_row(summary);
+    }
+}
+
+static void add_time_fact(struct report_output *output, const char *label, int64_t time_ms)
+{
+    struct xlsx_grid *summary = summary_of(output);
+    char text[READABLE_BYTES];
+    if (summary != nullptr) {
+        char zone[READABLE_BYTES];
+        snprintf(zone, sizeof zone, "UTC%s", strrchr(readable_time(time_ms, text), ' ') + 1);
+        xlsx_grid_heading(summary, label);
+        xlsx_grid_time(summary, time_ms);
+        xlsx_grid_text(summary, bytes_of_string(zone));
+        xlsx_grid_end_row(summary);
+    }
+}
+
+bool report_begin_totals(struct report_output *output, bool replaces_rows)
+{
+    struct xlsx_grid *summary = summary_of(output);
+    if (summary == nullptr || replaces_rows) {
+        return replaces_rows || output->table != nullptr;
+    }
+    xlsx_grid_end_row(summary);
+    report_fact(output, "Totals", "");
+    sheet_begin_totals(output->sheet);
+    return true;
+}
+
+/* The caller's callback, passed through the export to write_sheet. */
 struct writer {
     void (*write)(struct report_output *output, void *context);
     void *context;
@@ -23,7 +65,15 @@ static void write_sheet(struct export *export)
     const struct writer *writer = export->user;
     struct report_output output = {
         .cli = export->cli, .sheet = &export->sheet, .out = export->sheet.out};
+    struct buffer notes = {};
+    report_fact(&output, "Command", export->cli->syntax->name);
+    export->cli->transcript = summary_of(&output) != nullptr ? &notes : nullptr;
     writer->write(&output, writer->context);
+    export->cli->transcript = nullptr;
+    for (size_t at = 0; at < notes.len; at += strlen((const char *)notes.data + at) + 1) {
+        report_fact(&output, "Note", (const char *)notes.data + at);
+    }
+    buffer_free(&notes);
 }
 
 enum header_place { NOWHERE, IN_FIRST_LINE, IN_LATER_LINE };
@@ -96,7 +146,7 @@ void report_output_run(struct cli *cli, const struct report_column *columns,
         return;
     }
     if (!as_table) {
-        export_run(cli, &(struct writer){write, context}, names, write_sheet);
+        export_run_or_workbook(cli, &(struct writer){write, context}, names, write_sheet);
         return;
     }
     struct table table;
@@ -111,8 +161,11 @@ static void print_times(struct report_output *output, const char *times, bool by
     if (output->table != NULL) {
         printf("\n%c%s%s\n", toupper((unsigned char)times[0]), times + 1, basis);
     } else {
+        struct cli without_transcript = *output->cli; /* the summary has them as dates */
+        without_transcript.transcript = nullptr;
         stdout_flush();
-        cli_note(output->cli, "%s%s", times, basis);
+        cli_note(&without_transcript, "%s%s", times, basis);
+        report_fact(output, "Time basis", by_occurred ? "time of occurrence" : "booking time");
     }
 }
 
@@ -124,6 +177,8 @@ void report_print_period(struct report_output *output, int64_t since_ms, int64_t
     char times[3 * READABLE_BYTES];
     snprintf(times, sizeof times, "period: %s to %s", readable_time(since_ms, since),
              readable_time(until_ms, until));
+    add_time_fact(output, "Period start", since_ms);
+    add_time_fact(output, "Period end", until_ms);
     print_times(output, times, by_occurred);
 }
 
@@ -132,6 +187,7 @@ void report_print_instant(struct report_output *output, int64_t at_ms, bool by_o
     char at[READABLE_BYTES];
     char times[2 * READABLE_BYTES];
     snprintf(times, sizeof times, "as of %s", readable_time(at_ms, at));
+    add_time_fact(output, "As of", at_ms);
     print_times(output, times, by_occurred);
 }
 
@@ -141,6 +197,15 @@ void report_text(struct report_output *output, const char *text)
         table_text(output->table, text);
     } else {
         sheet_text(output->sheet, text);
+    }
+}
+
+void report_date(struct report_output *output, const char *date)
+{
+    if (output->table != nullptr) {
+        table_text(output->table, date);
+    } else {
+        sheet_date(output->sheet, date);
     }
 }
 
@@ -190,10 +255,11 @@ void report_rate(struct report_output *output, double rate)
     char text[READABLE_BYTES];
     if (output->table != NULL) {
         snprintf(text, sizeof text, "%.1f %%", 100 * rate);
+        table_text(output->table, text);
     } else {
         snprintf(text, sizeof text, "%.4f", rate);
+        sheet_rate(output->sheet, text);
     }
-    report_decimal(output, text);
 }
 
 void report_none(struct report_output *output)

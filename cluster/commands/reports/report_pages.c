@@ -80,8 +80,7 @@ static void write_footer(struct report_output *output, const struct report_view 
                          const hf_v1_get_report_response *page, uint64_t shown)
 {
     char first[READABLE_BYTES];
-    /* A table always ends with a row of totals. CSV and JSON have that row only with --totals. */
-    if (output->table != NULL || report_options.totals_only) {
+    if (report_begin_totals(output, report_options.totals_only)) {
         report_text(output, output->table != NULL ? "(total)" : "");
         view->write(output, page->totals);
     }

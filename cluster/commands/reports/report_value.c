@@ -272,7 +272,7 @@ static void write_totals(const struct valuation *sum)
             write_total(sum, "(shortfall)", sum->shortfall);
         }
         table_flush(sum->output->table);
-    } else if (report_options.totals_only) {
+    } else if (report_begin_totals(sum->output, report_options.totals_only)) {
         write_total(sum, "", sum->on_hand);
     }
 }

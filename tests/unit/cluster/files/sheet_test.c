@@ -46,6 +46,57 @@ static void rows(void **state)
                  "{\"sku\":\"=1+1\",\"on_hand\":6}\n");
 }
 
+static void write_row(struct sheet *sheet, const char *sku)
+{
+    sheet_text(sheet, sku);
+    sheet_int(sheet, 1);
+    sheet_time(sheet, 0);
+    sheet_end(sheet);
+}
+
+static void write_csv(FILE *out, const char *sku)
+{
+    struct sheet sheet;
+    sheet_begin(&sheet, out, false, columns);
+    write_row(&sheet, sku);
+}
+
+static void write_workbook(FILE *out, const char *sku)
+{
+    struct sheet sheet;
+    struct xlsx_writer writer;
+    struct error error;
+    FILE *scratch = fmemopen(nullptr, 4096, "w+");
+    xlsx_writer_begin(&writer, scratch);
+    sheet_begin_workbook(&sheet, &writer, columns);
+    write_row(&sheet, sku);
+    assert_true(xlsx_writer_finish(&writer, out, &error));
+    xlsx_writer_free(&writer);
+    fclose(scratch);
+}
+
+static void assert_comes_back(const char *sku, void (*write)(FILE *out, const char *sku))
+{
+    static const struct table_column read[] = {
+        {.name = "sku"}, {.name = "on_hand"}, {.name = NULL}};
+    const struct table_form form = {.guarded_ids = true};
+    char content[8192];
+    FILE *out = fmemopen(content, sizeof content, "w");
+    write(out, sku);
+    struct memory_source source = {bytes_of(content, (size_t)ftell(out)), 100};
+    fclose(out);
+    struct error error = {0};
+    struct bytes id = {0};
+    struct table_file *file =
+        table_file_open_source(memory_source_read, &source, "x", read, &form, &error);
+    if (file == NULL || table_file_next(file, &error) != TABLE_FILE_ROW ||
+        !table_file_id(file, 0, &id, &error) || !bytes_equal(id, bytes_of_string(sku))) {
+        fail_msg("\"%s\" comes back as \"%.*s\": %s", sku, (int)id.len, (const char *)id.data,
+                 error.text);
+    }
+    table_file_close(file);
+}
+
 static void any_sku_comes_back(void **state)
 {
     (void)state;
@@ -74,38 +125,86 @@ static void any_sku_comes_back(void **state)
                                          "\xe1\x9a\x80",
                                          "\xc2\x9b",
                                          "sum"};
-    static const struct table_column read[] = {
-        {.name = "sku"}, {.name = "on_hand"}, {.name = NULL}};
-    const struct table_form form = {.guarded_ids = true};
     struct random random = {7};
     for (int round = 0; round < 3000; round++) {
         char sku[64] = "";
         for (uint64_t count = 1 + random_next(&random) % 5; count > 0; count--) {
             strcat(sku, pieces[random_next(&random) % (sizeof pieces / sizeof *pieces)]);
         }
-        char *text = NULL;
-        size_t len = 0;
-        struct sheet sheet;
-        FILE *out = open_memstream(&text, &len);
-        sheet_begin(&sheet, out, false, columns);
-        sheet_text(&sheet, sku);
-        sheet_int(&sheet, 1);
-        sheet_time(&sheet, 0);
-        sheet_end(&sheet);
-        fclose(out);
-        struct memory_source source = {bytes_of(text, len), 100};
-        struct error error = {0};
-        struct bytes id = {0};
-        struct table_file *file =
-            table_file_open_source(memory_source_read, &source, "x", read, &form, &error);
-        if (file == NULL || table_file_next(file, &error) != TABLE_FILE_ROW ||
-            !table_file_id(file, 0, &id, &error) || !bytes_equal(id, bytes_of_string(sku))) {
-            fail_msg("\"%s\" comes back as \"%.*s\": %s", sku, (int)id.len, (const char *)id.data,
-                     error.text);
+        assert_comes_back(sku, write_csv);
+        if (round % 5 == 0) {
+            assert_comes_back(sku, write_workbook);
         }
-        table_file_close(file);
-        free(text);
     }
+}
+
+static void a_workbook_keeps_what_xml_cannot_contain(void **)
+{
+    static const char *const skus[] = {"a\xef\xbf\xbf", "_x000D_", "_x0041\r", "<&>]]>", "_xFFFF_"};
+    for (size_t i = 0; i < sizeof skus / sizeof *skus; i++) {
+        assert_comes_back(skus[i], write_workbook);
+    }
+}
+
+static void assert_has(struct xlsx_grid *grid, const char *xml)
+{
+    assert_non_null(memmem(grid->xml.data, grid->xml.len, xml, strlen(xml)));
+    buffer_clear(&grid->xml);
+}
+
+static void what_a_number_or_a_date_cannot_hold_is_text(void **)
+{
+    struct xlsx_grid grid = {};
+    xlsx_grid_number(&grid, "-999999999999999", XLSX_WHOLE);
+    assert_has(&grid, "<v>-999999999999999</v>");
+    xlsx_grid_number(&grid, "9007199254740991", XLSX_WHOLE);
+    assert_has(&grid, ">9007199254740991</t>");
+    xlsx_grid_date(&grid, "2026-12-31");
+    assert_has(&grid, "<v>46387.0");
+    xlsx_grid_date(&grid, "2026-02-30");
+    assert_has(&grid, ">2026-02-30</t>");
+    xlsx_grid_date(&grid, "1899-12-31");
+    assert_has(&grid, ">1899-12-31</t>");
+    xlsx_grid_time(&grid, INT64_MAX);
+    assert_has(&grid, "</t>");
+    xlsx_grid_text(&grid, BYTES_LITERAL("a\xff"));
+    assert_has(&grid, "a\xef\xbf\xbd</t>");
+    for (size_t i = 7; i < 26; i++) {
+        xlsx_grid_blank(&grid);
+    }
+    xlsx_grid_number(&grid, "1", XLSX_WHOLE);
+    assert_has(&grid, "<c r=\"AA1\"");
+    xlsx_grid_free(&grid);
+}
+
+/* Returns the error of a workbook with this many rows, or "". */
+static struct error finish_rows(uint64_t rows, FILE *scratch, FILE *out)
+{
+    struct xlsx_writer writer;
+    struct error error = {};
+    xlsx_writer_begin(&writer, scratch);
+    xlsx_grid_heading(&writer.table, "sku");
+    for (uint64_t i = 0; i < rows; i++) {
+        xlsx_writer_end_row(&writer);
+    }
+    bool is_written = xlsx_writer_finish(&writer, out, &error);
+    assert_true(is_written == (error.text[0] == '\0'));
+    xlsx_writer_free(&writer);
+    fclose(scratch);
+    fclose(out);
+    return error;
+}
+
+static void a_workbook_reports_its_limit_and_a_full_disk(void **)
+{
+    const struct error errors[] = {finish_rows(1048576, tmpfile(), tmpfile()),
+                                   finish_rows(1048577, tmpfile(), tmpfile()),
+                                   finish_rows(1, fopen("/dev/full", "w+"), tmpfile()),
+                                   finish_rows(1, tmpfile(), fopen("/dev/full", "w"))};
+    assert_string_equal(errors[0].text, "");
+    assert_non_null(strstr(errors[1].text, "1,048,576 rows"));
+    assert_non_null(strstr(errors[2].text, "No space left"));
+    assert_non_null(strstr(errors[3].text, "No space left"));
 }
 
 static void assert_content(const char *path, const char *expected)
@@ -185,6 +284,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows),
         cmocka_unit_test(any_sku_comes_back),
+        cmocka_unit_test(a_workbook_keeps_what_xml_cannot_contain),
+        cmocka_unit_test(what_a_number_or_a_date_cannot_hold_is_text),
+        cmocka_unit_test(a_workbook_reports_its_limit_and_a_full_disk),
         cmocka_unit_test(a_file_is_there_when_it_is_complete),
         cmocka_unit_test(a_failed_write_does_not_report_a_later_errno),
     };
