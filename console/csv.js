@@ -33,13 +33,8 @@ export function sheet(heads, rows) {
   return [heads, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
 }
 
-/** Gives it to the browser as a download. @param {string} name @param {string} text */
-export function save(name, text) {
+/** @param {string} text */
+export function csvFile(text) {
   // Without the byte order mark Excel takes UTF-8 for the code page of its country.
-  const file = URL.createObjectURL(new Blob(['\ufeff', text], { type: 'text/csv;charset=utf-8' }));
-  const link = document.createElement('a');
-  link.href = file;
-  link.download = name;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(file), 60000);
+  return new Blob(['\ufeff', text], { type: 'text/csv;charset=utf-8' });
 }

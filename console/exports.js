@@ -1,6 +1,7 @@
-// The two CSV exports of a table: one follows the screen, and the other keeps its released headers and values.
-import { sheet } from "./csv.js";
+// The exports of a table: a workbook, CSV that follows the screen, and CSV that keeps its released headers and values.
+import { csvFile, sheet } from "./csv.js";
 import { fullTimeText } from "./words.js";
+import { timeCell, workbook } from "./workbook.js";
 
 /** @template Row @typedef {import('./table.js').Column<Row>} Column */
 
@@ -19,12 +20,43 @@ function shownCell({ kind, value, text = value }, row) {
   return kind === "time" && content ? fullTimeText(content) : content;
 }
 
+/** @template Row @param {Column<Row>} column @param {Row} row @returns {import('./workbook.js').Cell} */
+export function workbookCell({ kind, value, text = value, cell }, row) {
+  if (cell) {
+    return cell(row);
+  }
+  return kind === "number" ? value(row) : kind === "time" ? timeCell(text(row)) : text(row);
+}
+
+/** @template Row @param {Column<Row>[]} columns */
+export function exportedAsShown(columns) {
+  const shown = columns.filter(({ csvOnly, kind }) => !csvOnly && kind !== "actions");
+  const added = columns.filter(({ csvOnly, asShown }) => csvOnly && asShown);
+  return [...shown, ...added].flatMap((column) => column.asShown ?? column);
+}
+
+/**
+ * It also has the columns that the screen hides while they are empty, so that they do not depend on the data.
+ * @template Row @param {Column<Row>[]} all @param {Row[]} rows @param {import('./workbook.js').Fact[]} summary
+ */
+export function workbookOf(all, rows, summary) {
+  const columns = exportedAsShown(all);
+  return workbook(
+    columns.map(({ head }) => head),
+    rows.map((row) => columns.map((column) => workbookCell(column, row))),
+    summary,
+  );
+}
+
 /** @template Row @param {Column<Row>[]} visible @param {Row[]} rows */
 export function sheetAsShown(visible, rows) {
-  const columns = visible.filter(({ kind }) => kind !== "actions").flatMap((column) => column.asShown ?? column);
-  return sheet(
-    columns.map(({ head }) => head),
-    rows.map((row) => columns.map((column) => shownCell(column, row))),
+  const columns = exportedAsShown(visible);
+  const cells = rows.map((row) => columns.map((column) => shownCell(column, row)));
+  return csvFile(
+    sheet(
+      columns.map(({ head }) => head),
+      cells,
+    ),
   );
 }
 
@@ -32,8 +64,16 @@ export function sheetAsShown(visible, rows) {
 export function sheetForPrograms(all, rows) {
   const exported = all.filter(({ csv }) => csv !== null);
   const columns = [...exported.filter(({ csvLast }) => !csvLast), ...exported.filter(({ csvLast }) => csvLast)];
-  return sheet(
-    columns.map(({ csv, head }) => (csv ?? head).toLowerCase().replaceAll(" ", "_")),
-    rows.map((row) => columns.map(({ value }) => value(row))),
-  );
+  const heads = columns.map(({ csv, head }) => (csv ?? head).toLowerCase().replaceAll(" ", "_"));
+  const cells = rows.map((row) => columns.map(({ value }) => value(row)));
+  return csvFile(sheet(heads, cells));
+}
+
+/** Gives a file to the browser as a download. @param {string} name @param {Blob} file */
+export function save(name, file) {
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(file);
+  link.download = name;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60000);
 }

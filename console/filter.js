@@ -22,6 +22,21 @@ export function choice({ query }, name, label, choices) {
   );
 }
 
+/** @param {Address} address @param {string} name @param {string} label @param {[string, string][]} choices an empty value is the default */
+export function select({ query }, name, label, choices) {
+  const options = choices.map(([value, text]) =>
+    el("option", { value, selected: value === (query.get(name) ?? "") }, text),
+  );
+  return el("select", { name, "aria-label": label }, options);
+}
+
+/** The filter by the beginning of the SKU. @param {Address} address */
+export function skuPrefixField({ query }) {
+  const label = "SKU starts with";
+  const field = { name: "sku", type: "search", class: "finder", value: query.get("sku"), maxlength: 255 };
+  return el("input", { ...field, autocapitalize: "off", placeholder: label, "aria-label": label });
+}
+
 /** All warehouses, or one: a registered one, or the one in the address. A scoped user chooses one of their own. @param {Address} address @param {boolean} [isList] lists can show all of those */
 export function warehouseChoice({ query }, isList = false) {
   const own = ownWarehouses();

@@ -1,9 +1,8 @@
 // A table that sorts, filters and exports its rows. Rows are updated in place, so that focus and selection survive a
 // refresh, and a number that has changed is highlighted for a moment.
-import { save } from "./csv.js";
 import { el, fill, set } from "./dom.js";
 import { dropdown } from "./dropdown.js";
-import { sheetAsShown, sheetForPrograms } from "./exports.js";
+import { save, sheetAsShown, sheetForPrograms, workbookOf } from "./exports.js";
 import { loadItems } from "./items.js";
 import { warn } from "./notices.js";
 import { counted, number, time } from "./words.js";
@@ -18,11 +17,12 @@ import { counted, number, time } from "./words.js";
  * @property {(row: Row) => Value} value the cell in the export for programs, which the csv properties describe
  * @property {(row: Row) => Value} [text] what is sorted, filtered, exported as shown and watched for changes; default: the value
  * @property {(row: Row) => Child} [show] default: the text
+ * @property {(row: Row) => import('./workbook.js').Cell} [cell] in a workbook; default: by its kind
  * @property {(row: Row) => string[]} [skus] the SKUs whose names the cell needs
  * @property {string | null} [csv] its CSV header, if not derived from head; null: not exported. Headers must not change.
  * @property {boolean} [csvOnly] it is exported for programs, and as shown if it has `asShown`, but is not shown
  * @property {boolean} [csvLast] in the CSV it follows the columns that were released before it
- * @property {Column<Row>[]} [asShown] the columns that replace it in the export as shown
+ * @property {Column<Row>[]} [asShown] the columns that replace it in the export as shown, and in a workbook
  * @property {'number' | 'time' | 'actions'} [kind]
  * @property {boolean | 'long'} [main] on a narrow screen it stays in the first line of the row; a long one fills that line
  * @property {boolean} [whole] on a narrow screen it has a line of its own, without its head
@@ -39,7 +39,7 @@ import { counted, number, time } from "./words.js";
  * @property {boolean} [isEvident] a pager or a link shows that there are more, so only sorting and filtering need the warning
  */
 
-export const EXPORT_ADVICE = "To sort and filter up to 100,000 rows, use “Export CSV”.";
+export const EXPORT_ADVICE = "To sort and filter up to 100,000 rows, use “Export”.";
 /** Rows that are rendered at first, and added by "Show more". */
 const ROWS_AT_ONCE = 200;
 const NO_MATCH = "No rows match the filter.";
@@ -69,6 +69,13 @@ export class Table {
   rows = [];
   /** The rows to export. A paginated list has more than those of this page. @type {() => Promise<Row[]>} */
   everything = async () => this.rows;
+  /**
+   * Describes the rows of an export: `period` goes into the file's name, and `summary` into a workbook's second sheet.
+   * @type {(rows: Row[]) => {period?: string, summary?: import('./workbook.js').Fact[]}}
+   */
+  describe = () => ({});
+  /** Called after these rows were exported. @type {(rows: Row[]) => void} */
+  onExported = () => {};
   /** Called when the user has changed the order or the filter. */
   onArranged = () => {
     void this.show(this.rows);
@@ -118,15 +125,18 @@ export class Table {
       "aria-label": `Filter ${title}`,
       oninput: () => this.#rearrange(),
     });
-    const file = title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, "-");
+    this.fileName = title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, "-");
     /** @param {string} label @param {string} hint @param {() => unknown} onclick */
     const format = (label, hint, onclick) => el("button", { type: "button", onclick }, label, el("small", {}, hint));
-    const exports = dropdown("Export CSV", [
-      format("As shown", "These headings and names", () =>
-        this.#save(`${file}-as-shown.csv`, (rows) => this.#sheetAsShown(columns, rows)),
+    const exports = dropdown("Export", [
+      format("Workbook", "For Excel or LibreOffice", () =>
+        this.#save(".xlsx", (rows) => this.#workbook(columns, rows)),
       ),
-      format("For programs", "Fixed columns and codes", () =>
-        this.#save(`${file}.csv`, (rows) => sheetForPrograms(columns, rows)),
+      format("As shown", "CSV with these headings", () =>
+        this.#save("-as-shown.csv", (rows) => this.#sheetAsShown(columns, rows)),
+      ),
+      format("For programs", "CSV with fixed columns", () =>
+        this.#save(".csv", (rows) => sheetForPrograms(columns, rows)),
       ),
     ]);
     this.saver = exports.node;
@@ -253,18 +263,29 @@ export class Table {
     await this.#loadNames(rows);
     // Other pages may fill a column that this one hides.
     const visible = this.columns.filter((column, i) => !this.heads[i].hidden || !isHidden(column, rows));
-    return sheetAsShown([...visible, ...all.filter(({ csvOnly, asShown }) => csvOnly && asShown)], rows);
+    return sheetAsShown([...visible, ...all.filter(({ csvOnly }) => csvOnly)], rows);
   }
 
-  /** @param {string} file @param {(rows: Row[]) => string | Promise<string>} write */
-  async #save(file, write) {
+  /** @param {Column<Row>[]} all @param {Row[]} rows */
+  async #workbook(all, rows) {
+    await this.#loadNames(rows);
+    const { summary = [] } = this.describe(rows);
+    const filter = this.finder.value.trim();
+    return workbookOf(all, rows, summary.length > 0 && filter ? [["Filter", filter], ...summary] : summary);
+  }
+
+  /** @param {string} ending of the file's name @param {(rows: Row[]) => Blob | Promise<Blob>} write */
+  async #save(ending, write) {
     this.saveButton.disabled = true;
     try {
-      save(file, await write(await this.filter(await this.everything())));
+      const rows = await this.filter(await this.everything());
+      const { period } = this.describe(rows);
+      save(`${this.fileName}${period ? `-${period}` : ""}${ending}`, await write(rows));
+      this.onExported(rows);
     } catch (error) {
       warn(`Export failed: ${/** @type {Error} */ (error).message}.`);
     }
-    fill(this.saveButton, "Export CSV");
+    fill(this.saveButton, "Export");
     this.saveButton.disabled = this.rows.length === 0;
   }
 

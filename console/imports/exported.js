@@ -1,6 +1,8 @@
 // The column `exported` of an export of the inventory, and the merge that reduces such a file to its edited cells.
 // cluster/files/exported_cell.h describes the cell, and cluster/commands/import/edits/edits.h the rules.
 import { itemName } from "../items.js";
+import { warn } from "../notices.js";
+import { counted } from "../words.js";
 import { unitsIn } from "./file_lots.js";
 import { movementsAfter } from "./later_movements.js";
 
@@ -12,6 +14,8 @@ import { movementsAfter } from "./later_movements.js";
 
 const POLICIES = /** @type {const} */ (["lowStockThreshold", "safetyStock", "backorderLimit"]);
 const MARKS = /** @type {const} */ (["damaged", "inspection"]);
+/** The most rows that the node reads from an upload. */
+const MAX_IMPORTED_ROWS = 10000;
 const OUTDATED = "the edited value has changed since the export";
 const FAULTS = {
   copied: "the row was exported for another stock level or lot",
@@ -52,6 +56,15 @@ export const exportedColumn = {
   value: (stock) => exportedCell(stock),
   asShown: [{ head: "exported", value: (stock) => exportedCell(stock, itemName(stock.sku)) }],
 };
+
+/** @param {Stock[]} exported */
+export function warnIfNotImportable(exported) {
+  if (exported.length > MAX_IMPORTED_ROWS) {
+    warn(
+      `This export is too large to be imported here again, where the limit is ${counted(MAX_IMPORTED_ROWS, "row")}. Keep only the rows that you edit, or use the command holdfast import.`,
+    );
+  }
+}
 
 /** Each quantity of a row, as its value in the file, in the export, and in the ledger at the file's time. @param {Merge} merge */
 function quantitiesOf({ row, exported, stock, lots: now = [], unassigned = stock.onHand, later = [] }) {

@@ -38,6 +38,7 @@ const lotColumn = {
 const expiresColumn = {
   head: "Expires",
   value: (row) => row.expires,
+  cell: ({ expires }) => ({ date: expires }),
   show: ({ expires }) => expires && el("time", {}, expires),
 };
 

@@ -11,9 +11,10 @@ import { lotsPart } from "../lots/attention.js";
 import { action, heading, mark, primaryAction, section } from "../page.js";
 import { COSTLY_REST_MS, paced } from "../pacing.js";
 import { readAll } from "../paging.js";
+import { basisText } from "../reports/basis.js";
 import { DayChart, salesSeries, tile } from "../reports/charts.js";
 import { topBars } from "../reports/kinds.js";
-import { incompleteNotice, periodChoice, periodOf, timeBasisText } from "../reports/period.js";
+import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
 import { readSummary, ReportTimeout } from "../reports/reader.js";
 import { mayStock, mayStockSome, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
@@ -206,7 +207,7 @@ function salesPart(address) {
   return {
     tiles,
     notice,
-    sales: section("Sales over time", [age], chart.node, el("p", { class: "note" }, timeBasisText(true))),
+    sales: section("Sales over time", [age], chart.node, el("p", { class: "note" }, basisText({ byOccurred: true }))),
     best: section("Best sellers", [links[0]], best),
     low: section("Low and sold-out stock", [links[1]], low.node),
     refresh: paced(

@@ -1,19 +1,23 @@
 // A report: its filters, key figures, charts and rows. reports/kinds.js describes each.
 import { CallError } from "../calls.js";
 import { el, fill } from "../dom.js";
-import { filterForm, warehouseChoice } from "../filter.js";
+import { exportedAsShown, workbookCell } from "../exports.js";
+import { filterForm, skuPrefixField, warehouseChoice } from "../filter.js";
 import { warn } from "../notices.js";
 import { action, heading, primaryAction, section } from "../page.js";
 import { applySuggestions, countClass } from "../reports/actions.js";
+import { basisChoice, basisOf, basisText, finalityText } from "../reports/basis.js";
 import { DayChart, tile } from "../reports/charts.js";
-import { kinds, timeBasisChoice } from "../reports/kinds.js";
-import { incompleteNotice, periodChoice, periodOf, periodText, timeBasisText } from "../reports/period.js";
+import { kinds } from "../reports/kinds.js";
+import { incompleteNotice, incompleteText, periodChoice, periodName, periodOf, periodText } from "../reports/period.js";
 import { readReport, readReportRows, ReportTimeout } from "../reports/reader.js";
+import { summaryOf } from "../reports/summary.js";
 import { reportTabs } from "../reports/tabs.js";
-import { mayStockSome } from "../scope.js";
+import { mayStockSome, withinScope } from "../scope.js";
 import { Selection } from "../selection.js";
 import { EXPORT_ADVICE, Table } from "../table.js";
 import { elapsed, number } from "../words.js";
+import { timeCell } from "../workbook.js";
 import { valueReportPage } from "./value_report.js";
 
 /** @typedef {import('../address.js').Address} Address */
@@ -28,16 +32,45 @@ const USUAL_DAYS = 30;
 const rowKey = (row) => `${row.warehouse} ${row.countId || row.sku}`;
 
 /** @param {object} request */
-async function exportedRows(request) {
-  const { rows, isComplete } = await readReportRows(request, MAX_EXPORTED_ROWS);
-  if (!isComplete) {
+async function readForExport(request) {
+  const report = await readReportRows(request, MAX_EXPORTED_ROWS);
+  if (!report.isComplete) {
     warn(
-      `Only the first ${number(rows.length)} rows were exported. Use `,
+      `Only the first ${number(report.rows.length)} rows were exported. Use `,
       el("code", {}, "holdfast report"),
       " to export all rows.",
     );
   }
-  return rows;
+  return report;
+}
+
+/**
+ * @param {import('../reports/kinds.js').Kind} kind
+ * @param {import('../reports/basis.js').Basis & {warehouse: number}} request
+ * @param {Report} report with all rows that were read @param {Row[]} rows those that match the table's filter
+ */
+function describe(kind, request, report, rows) {
+  const totals = kind.totalsOf?.(rows) ?? report.totals;
+  const figures = exportedAsShown(kind.columns.filter((column) => column.kind === "number"));
+  const isPartial = report.nextPageToken !== "";
+  const summary = summaryOf(
+    kind.title,
+    [
+      ["Period start", timeCell(report.since)],
+      ["Period end", timeCell(report.until)],
+    ],
+    { ...request, ...withinScope(request), byOccurred: kind.isByOccurred || request.byOccurred },
+    totals ? figures.map((column) => [`Total: ${column.head}`, workbookCell(column, totals)]) : [],
+    [
+      isPartial && `Only the first ${number(report.rows.length)} rows were exported.`,
+      (isPartial || rows.length < report.rows.length) &&
+        `The totals are those of ${kind.totalsOf ? "the exported rows" : "the whole report"}.`,
+      incompleteText(report),
+      request.cutOff && finalityText({ ...report, totals: kind.totalsOf?.(report.rows) }),
+      ...((totals && kind.notices?.(totals, { ...report, rows })) ?? []),
+    ],
+  );
+  return { period: periodName(report), summary };
 }
 
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
@@ -53,7 +86,7 @@ export function reportPage(address, again) {
     warehouse: Number(query.get("warehouse") ?? 0),
     skuPrefix: query.get("sku") ?? "",
     ...(kind.days && Number(query.get("days") ?? kind.days) === kind.days ? {} : periodOf(address, USUAL_DAYS)),
-    ...(!kind.isByOccurred && query.get("by") === "occurred" ? { byOccurred: true } : {}),
+    ...(kind.isByOccurred ? {} : basisOf(address, kind.hasCutOff)),
     ...kind.request?.(query),
   });
   /** @type {Selection<Row>} */
@@ -70,22 +103,19 @@ export function reportPage(address, again) {
     "Nothing to show for this period.",
   );
   selection.follow(table);
-  table.everything = () => exportedRows(request());
-
-  const prefix = {
-    name: "sku",
-    type: "search",
-    class: "finder",
-    value: query.get("sku"),
-    maxlength: 255,
-    autocapitalize: "off",
+  table.everything = async () => {
+    const asked = request();
+    const report = await readForExport(asked);
+    table.describe = (rows) => describe(kind, asked, report, rows);
+    return report.rows;
   };
+
   const filter = filterForm(address, again, [
     ...periodChoice(address, kind.days ?? USUAL_DAYS),
     warehouseChoice(address),
-    ...(kind.isByOccurred ? [] : [timeBasisChoice(address)]),
+    ...(kind.isByOccurred ? [] : basisChoice(address, kind.hasCutOff)),
     ...(kind.controls?.(address) ?? []),
-    el("input", { ...prefix, placeholder: "SKU starts with", "aria-label": "SKU starts with" }),
+    skuPrefixField(address),
   ]);
   const [basis, period] = [el("span"), el("span")];
   const menu = reportTabs(address, name);
@@ -112,16 +142,21 @@ export function reportPage(address, again) {
     again();
   });
 
-  /** @param {Report} report @param {AbortSignal} signal */
-  async function show(report, signal) {
+  /** @param {Report} report @param {boolean} hasCutOff @param {AbortSignal} signal */
+  async function show(report, hasCutOff, signal) {
     const which = `the first ${number(report.rows.length)} of ${number(report.rowCount)} rows`;
     table.setPartial(report.nextPageToken !== "" && { which, advice: EXPORT_ADVICE });
     await table.show(report.rows);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     shown = report;
     fill(period, periodText(report));
-    const notice = report.totals && kind.notice?.(report.totals);
-    fill(status, incompleteNotice(report), notice && el("p", { class: "trouble warn" }, notice));
+    const notices = (report.totals && kind.notices?.(report.totals, report)) ?? [];
+    fill(
+      status,
+      incompleteNotice(report),
+      hasCutOff && el("p", { class: report.isFinal ? "note" : "trouble warn" }, finalityText(report)),
+      notices.map((text) => text && el("p", { class: "trouble warn" }, text)),
+    );
     fill(
       tiles,
       report.totals && kind.tiles(report.totals, report).map(([label, value, note]) => tile(label).show(value, note)),
@@ -150,7 +185,7 @@ export function reportPage(address, again) {
     async refresh(signal) {
       const asked = { ...request(), maxRows: ROWS };
       menu.update();
-      fill(basis, timeBasisText(kind.isByOccurred || query.get("by") === "occurred"));
+      fill(basis, basisText(kind.isByOccurred ? { byOccurred: true } : asked));
       if (JSON.stringify(asked) === timedOutRequest) {
         return;
       }
@@ -165,7 +200,7 @@ export function reportPage(address, again) {
         const report = await readReport(asked, signal, kind.hasSeparateTotals);
         shownRequest = JSON.stringify(asked);
         if (report !== shown) {
-          await show(report, signal);
+          await show(report, asked.cutOff !== undefined, signal);
         }
       } catch (error) {
         const isTimeout = error instanceof ReportTimeout;

@@ -4,7 +4,7 @@ import { warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
 import { choice, filterForm, warehouseChoice } from '../filter.js';
 import { Slip } from '../forms/fields.js';
-import { exportedColumn } from '../imports/exported.js';
+import { exportedColumn, warnIfNotImportable } from '../imports/exported.js';
 import { itemName } from '../items.js';
 import { List, MAX_ARRANGED_ROWS } from '../list.js';
 import { readNamedStock } from '../named_stock.js';
@@ -174,6 +174,7 @@ export function stocksPage(address, again) {
   /** @type {Selection<Stock>} */
   const selection = new Selection((stock) => keyText(stock), (count) => fill(policies, count > 0 ? `Edit ${counted(count, 'policy', 'policies')}` : 'Edit policies'));
   const table = new Table('Inventory', [selection.column, ...columns], keyText, 'No matching SKUs.');
+  table.onExported = warnIfNotImportable;
   const list = new List(address, table, again);
   list.advice = `${EXPORT_ADVICE} To see what is running out, choose “Low stock”.`;
   const showList = withNamedStock(address, list);

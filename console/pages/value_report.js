@@ -1,8 +1,11 @@
 // The report of the stock's value, for which the user chooses a file of unit costs.
 import { el, fill } from "../dom.js";
+import { filterForm, skuPrefixField, warehouseChoice } from "../filter.js";
 import { filePicker } from "../imports/file_picker.js";
 import { FileForm } from "../imports/file_form.js";
 import { heading } from "../page.js";
+import { basisChoice } from "../reports/basis.js";
+import { periodEndChoice } from "../reports/period.js";
 import { stockValueSection } from "../reports/stock_value.js";
 import { reportTabs } from "../reports/tabs.js";
 
@@ -10,6 +13,18 @@ import { reportTabs } from "../reports/tabs.js";
 export function valueReportPage(address) {
   const menu = reportTabs(address, "value");
   const valuation = el("div");
+  /** @type {ReturnType<typeof stockValueSection> | undefined} */
+  let card;
+  const changed = () => {
+    menu.update();
+    card?.update();
+  };
+  const filter = filterForm(address, changed, [
+    ...periodEndChoice(address),
+    warehouseChoice(address),
+    ...basisChoice(address, true),
+    skuPrefixField(address),
+  ]);
   const picker = filePicker(
     [
       el("h2", {}, "Value the stock"),
@@ -22,12 +37,13 @@ export function valueReportPage(address) {
     async (file) => {
       const form = new FileForm(file, "costs");
       await form.read();
-      fill(valuation, stockValueSection(form));
+      card = stockValueSection(form, address);
+      fill(valuation, card.node);
     },
   );
   return {
     title: "Value",
-    node: el("div", {}, heading("Reports"), menu.node, valuation, picker),
+    node: el("div", {}, heading("Reports"), menu.node, el("div", { class: "toolbar" }, filter), valuation, picker),
     refresh: async () => menu.update(),
   };
 }

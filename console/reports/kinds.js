@@ -2,7 +2,7 @@
 import { href } from "../address.js";
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el } from "../dom.js";
-import { choice } from "../filter.js";
+import { choice, select } from "../filter.js";
 import { itemLabel } from "../items.js";
 import { mark } from "../page.js";
 import { inWarehouse } from "../warehouse_names.js";
@@ -25,7 +25,9 @@ import { movements } from "./movements.js";
  * @property {number} [days] the node's default period, if that is to be used; default: the last 30 whole days
  * @property {boolean} [isByOccurred] it always goes by the time of occurrence, so there is no choice
  * @property {boolean} [hasSeparateTotals] its pages have no totals, which take another request
- * @property {(totals: Row) => string | false} [notice] a warning above the figures
+ * @property {boolean} [hasCutOff] by time of occurrence, it takes a cut-off
+ * @property {(totals: Row, report: Report) => (string | false)[]} [notices] warnings above the figures
+ * @property {(rows: Row[]) => Row} [totalsOf] adds up rows; needed with `hasSeparateTotals`
  * @property {(address: Address) => HTMLElement[]} [controls]
  * @property {(query: URLSearchParams) => object} [request] the fields that its controls set
  * @property {(totals: Row, report: Report) => [string, string, string?][]} tiles label, value, note
@@ -57,13 +59,19 @@ const units = (head, csv, value, more) => ({
 function ratio(head, csv, value, format, more) {
   /** @param {Row} row */
   const show = (row) => (value(row) === undefined ? "" : format(value(row) ?? 0));
+  /** @param {Row} row */
+  const cell = (row) => {
+    const figure = value(row);
+    return figure === undefined ? undefined : format === percent ? { percent: figure } : { decimal: figure };
+  };
   return {
     head,
     csv,
     kind: "number",
     value,
     show,
-    asShown: format === percent ? [{ head, value: show }] : undefined,
+    cell,
+    asShown: format === percent ? [{ head, value: show, cell }] : undefined,
     ...more,
   };
 }
@@ -101,21 +109,6 @@ function classBars({ classes }, part) {
     1,
   );
 }
-
-/** @param {Address} address @param {string} name @param {string} label @param {[string, string][]} choices the first value is the default */
-function select({ query }, name, label, choices) {
-  const options = choices.map(([value, text]) =>
-    el("option", { value, selected: value === (query.get(name) ?? "") }, text),
-  );
-  return el("select", { name, "aria-label": label }, options);
-}
-
-/** @param {Address} address */
-export const timeBasisChoice = (address) =>
-  select(address, "by", "Time basis", [
-    ["", "By booking time"],
-    ["occurred", "By time of occurrence"],
-  ]);
 
 /** @param {Row} row */
 export const hasShortHistory = ({ reorder }) => Number(reorder?.shortHistoryLevels ?? 0) > 0;
@@ -219,9 +212,10 @@ export const kinds = {
       "Forecasts weekly demand from sales and backorders, without the days that were sold out. The suggested threshold covers the lead time, with a buffer for the chosen service level. Deliveries without an expected date are ignored.",
     days: 182,
     isByOccurred: true,
-    notice: (totals) =>
+    notices: (totals) => [
       hasShortHistory(totals) &&
-      `Too little history for ${counted(totals.reorder?.shortHistoryLevels ?? 0, "stock level")}: a forecast needs two weeks.`,
+        `Too little history for ${counted(totals.reorder?.shortHistoryLevels ?? 0, "stock level")}: a forecast needs two weeks.`,
+    ],
     controls: (address) => [
       el(
         "label",

@@ -3,6 +3,7 @@ import { itemColumn, warehouseColumn } from "../columns.js";
 import { el } from "../dom.js";
 import { notForImportColumn } from "../exports.js";
 import { change, counted, name, number } from "../words.js";
+import { lateUnitsText } from "./basis.js";
 import { barList } from "./charts.js";
 
 /** @typedef {import('../messages.d.ts').MovementSummary} Summary */
@@ -64,15 +65,37 @@ function reasonBars(totals) {
   return el("div", {}, barList(bars.slice(0, SHOWN_REASONS)), more);
 }
 
+/** @param {Row[]} rows @returns {Row} */
+export function movementTotals(rows) {
+  const figures = /** @type {Figure[]} */ (Object.keys(rows[0]?.movements ?? {}).filter((key) => key !== "reasons"));
+  const sums = figures.map((figure) => [figure, rows.reduce((sum, row) => sum + unitsOf(row, figure), 0)]);
+  return /** @type {Row} */ ({ movements: { ...Object.fromEntries(sums), reasons: [] } });
+}
+
+/** @param {Row | undefined} totals */
+export const estimateText = (totals) =>
+  unitsOf(totals, "estimatedLevels") > 0 &&
+  `The quantities of ${counted(unitsOf(totals, "estimatedLevels"), "stock level")} are estimated, because the history does not show whether a correction belongs to this period.`;
+
+/** The value of the stock leaves a shortfall out. @param {import('../messages.d.ts').GetReportResponse} report */
+function shortfallText({ rows, nextPageToken }) {
+  const units = rows.reduce((sum, row) => sum + Math.max(0, -unitsOf(row, "closing")), 0);
+  return (
+    units > 0 &&
+    `The closing stock includes a shortfall of ${nextPageToken ? "at least " : ""}${counted(units, "unit")}, which is not part of the stock's value.`
+  );
+}
+
 /** @type {import('./kinds.js').Kind} */
 export const movements = {
   title: "Movements",
   kind: "REPORT_KIND_MOVEMENTS",
-  about: "Each row adds up from the opening to the closing quantity. A negative quantity is a shortfall.",
+  about:
+    "Each row adds up from the opening to the closing quantity. A negative quantity is a shortfall. Units lost in transit are outside that sum.",
   hasSeparateTotals: true,
-  notice: (totals) =>
-    unitsOf(totals, "estimatedLevels") > 0 &&
-    `The quantities of ${counted(unitsOf(totals, "estimatedLevels"), "stock level")} are estimated, because the history does not show whether a correction belongs to this period.`,
+  hasCutOff: true,
+  totalsOf: movementTotals,
+  notices: (totals, report) => [estimateText(totals), lateUnitsText(totals.movements), shortfallText(report)],
   tiles: (totals) => [
     ["Opening stock", number(unitsOf(totals, "opening")), "units"],
     ["Net change", change(unitsOf(totals, "closing") - unitsOf(totals, "opening")) || "0", "units"],
@@ -105,5 +128,12 @@ export const movements = {
           .join(", "),
     },
     notForImportColumn,
+    column("Late additions", "lateAdded", {
+      csvLast: true,
+      quiet: true,
+      show: (row) => change(unitsOf(row, "lateAdded")),
+    }),
+    column("Late removals", "lateRemoved", { csvLast: true, quiet: true }),
+    column("Lost in transit", "lostInTransit", { csvLast: true, quiet: true }),
   ],
 };

@@ -24,7 +24,7 @@ export function dayRange({ query }) {
   return { since: bound("since", 0), until: bound("until", 1) };
 }
 
-/** The `since` and `until` of a report. @param {Address} address @param {number} usualDays */
+/** The `since` and `until` of a report. @param {Address} address @param {number} usualDays @returns {{since?: string, until?: string}} */
 export function periodOf(address, usualDays) {
   const { query } = address;
   if (query.get("days") === CUSTOM) {
@@ -88,11 +88,36 @@ export function periodChoice({ query }, usualDays) {
   return [select, ...dates];
 }
 
-/** @param {boolean} isByOccurred */
-export const timeBasisText = (isByOccurred) =>
-  isByOccurred
-    ? "By time of occurrence: a sale that was reported late counts on the day when it was made."
-    : "By booking time: a sale that was reported late counts on the day when it was booked.";
+/** Controls for filterForm that choose only the end of a period. @param {Address} address */
+export function periodEndChoice({ query }) {
+  const chosen = query.get("days") ?? "";
+  const today = dayText(ledgerNow());
+  const date = el("input", { type: "date", name: "until", "aria-label": "Day", max: today });
+  date.value = query.get("until") ?? today;
+  /** @param {string} value */
+  const offerDate = (value) => (date.hidden = date.disabled = value !== CUSTOM);
+  offerDate(chosen);
+  const months = monthOptions(chosen);
+  months.forEach((option) => option.prepend("End of "));
+  const select = el(
+    "select",
+    { name: "days", "aria-label": "Time", oninput: ({ target }) => offerDate(target.value) },
+    el("option", { value: "" }, "Now"),
+    el("option", { value: CUSTOM, selected: chosen === CUSTOM }, "End of a day…"),
+    months,
+  );
+  return [select, date];
+}
+
+/** For a file's name: "2026-12", or "2026-12-01-to-2026-12-15". @param {{since?: string, until?: string}} period */
+export function periodName({ since = "", until = "" }) {
+  const [start, end] = [new Date(since), new Date(until)];
+  const isMonth = [start, end].every(
+    (date, i) => date.getTime() === new Date(start.getFullYear(), start.getMonth() + i).getTime(),
+  );
+  const first = dayText(since);
+  return isMonth ? first.slice(0, "2026-12".length) : `${first}-to-${dayText(end.getTime() - 1)}`;
+}
 
 /** The instants that a report used. @param {import('../messages.d.ts').GetReportResponse} report */
 export const periodText = ({ since, until }) =>
@@ -115,3 +140,8 @@ export function incompleteNotice({ incompleteUntil }) {
     )
   );
 }
+
+/** The same as a note in a file. @param {import('../messages.d.ts').GetReportResponse} report */
+export const incompleteText = ({ incompleteUntil }) =>
+  incompleteUntil &&
+  `The history is retained only after ${fullTimeText(incompleteUntil)}, so the figures cover only that time.`;

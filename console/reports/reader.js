@@ -64,8 +64,8 @@ async function readNext(request, addsTotals, signal) {
     const report = await scan(request, signal);
     if (addsTotals) {
       const { since, until } = report;
-      const { totals, rowCount } = await scan({ ...request, since, until, totalsOnly: true }, signal);
-      Object.assign(report, { totals, rowCount });
+      const { totals, rowCount, isFinal } = await scan({ ...request, since, until, totalsOnly: true }, signal);
+      Object.assign(report, { totals, rowCount, isFinal: isFinal && report.isFinal });
     }
     const now = performance.now();
     last = { key, report, until: now + Math.min(Math.max(MIN_REUSE_MS, REUSE_FACTOR * (now - started)), MAX_REUSE_MS) };
@@ -99,15 +99,19 @@ export async function readSummary(request, signal) {
   return report;
 }
 
-/** Reads the rows of all pages, until there are `count`. @param {object} request @param {number} count */
+/** Reads the pages until there are `count` rows, and joins them into one report. @param {object} request @param {number} count */
 export async function readReportRows(request, count) {
+  /** @type {Report[]} */
+  const pages = [];
   /** @type {Row[]} */
   const rows = [];
   let pageToken = "";
   do {
     const page = await readReport({ ...request, maxRows: MAX_PAGE_ROWS, pageToken });
+    pages.push(page);
     rows.push(...page.rows);
     pageToken = page.nextPageToken;
   } while (pageToken !== "" && rows.length < count);
-  return { rows, isComplete: pageToken === "" };
+  const isFinal = pages.every((page) => page.isFinal);
+  return { ...pages[0], rows, isFinal, nextPageToken: pageToken, isComplete: pageToken === "" };
 }

@@ -1,4 +1,4 @@
-// Values the units on hand with a file of unit costs, which the ledger does not store. Amounts are exact, in millionths.
+// Values the units on hand with a file of unit costs, which the ledger does not store.
 import { CallError } from "../calls.js";
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
@@ -7,97 +7,183 @@ import { Slip } from "../forms/fields.js";
 import { ledgerNow } from "../live.js";
 import { primaryAction, section } from "../page.js";
 import { readAll } from "../paging.js";
-import { mayRead } from "../scope.js";
+import { mayRead, withinScope } from "../scope.js";
 import { Table } from "../table.js";
 import { keyText } from "../tasks/levels.js";
-import { counted, fullTimeText } from "../words.js";
+import { counted, dayText, fullTimeText } from "../words.js";
+import { timeCell } from "../workbook.js";
+import { basisOf, basisText, finalityText } from "./basis.js";
+import { costText, exactMoney, millionthsOf, moneyCell, moneyText } from "./money.js";
+import { estimateText, movementTotals } from "./movements.js";
+import { periodOf } from "./period.js";
+import { readReportRows, ReportTimeout } from "./reader.js";
+import { summaryOf } from "./summary.js";
 
-/** @typedef {{sku: string, warehouse: number, onHand: number, cost?: bigint, value?: bigint}} Valued */
+/** @typedef {{sku: string, warehouse: number, onHand: number, shortfall: number}} Level */
+/** @typedef {Level & {cost?: bigint, value?: bigint, shortfallValue?: bigint}} Valued */
+/** `until` is the end of a past period. @typedef {import('./basis.js').Basis & {warehouse: number, skuPrefix: string, until?: string}} Request */
+/** @typedef {{levels: Level[], isComplete: boolean, at: number, notes: (string | false | undefined)[]}} Quantities */
+/** @typedef {import('../table.js').Column<Valued>} Column */
 
-const DECIMALS = 6;
 const MAX_LEVELS = 100000;
 
-/** @param {string} cost such as "12.50" */
-function millionthsOf(cost) {
-  const [whole, fraction = ""] = cost.split(".");
-  return BigInt(whole + fraction.padEnd(DECIMALS, "0"));
+/** @param {string} head @param {'cost' | 'value' | 'shortfallValue'} part @param {Partial<Column>} [more] @returns {Column} */
+function moneyColumn(head, part, more) {
+  /** @template T @param {(amount: bigint) => T} format @returns {(row: Valued) => T | undefined} */
+  const ifKnown = (format) => (row) => (row[part] === undefined ? undefined : format(row[part]));
+  return {
+    head,
+    kind: "number",
+    value: ifKnown(exactMoney),
+    text: ifKnown(Number),
+    show: ifKnown(part === "cost" ? costText : moneyText),
+    cell: ifKnown(moneyCell),
+    ...more,
+  };
 }
 
-/** With two decimals, or more if they are needed. @param {bigint | undefined} amount */
-function moneyText(amount) {
-  const digits = amount?.toString().padStart(DECIMALS + 1, "0");
-  return digits && `${digits.slice(0, -DECIMALS)}.${digits.slice(-DECIMALS)}`.replace(/0{1,4}$/, "");
-}
-
-/** @param {string} head @param {'cost' | 'value'} part @returns {import('../table.js').Column<Valued>} */
-const moneyColumn = (head, part) => ({
-  head,
-  kind: "number",
-  main: part === "value",
-  value: (row) => moneyText(row[part]),
-  text: (row) => (row[part] === undefined ? undefined : Number(row[part])),
-  show: (row) => moneyText(row[part]),
-});
-
-/** @type {import('../table.js').Column<Valued>[]} */
+/** @type {Column[]} */
 const columns = [
   itemColumn,
   warehouseColumn,
   { head: "On hand", kind: "number", value: (row) => row.onHand },
   moneyColumn("Unit cost", "cost"),
-  moneyColumn("Value", "value"),
+  moneyColumn("Value", "value", { main: true }),
   notForImportColumn,
+  { head: "Shortfall", kind: "number", csvLast: true, quiet: true, value: (row) => row.shortfall },
+  moneyColumn("Shortfall value", "shortfallValue", { csvLast: true, quiet: true }),
 ];
 
-/** @param {import('../imports/upload.js').CostRow[]} costs @returns {Promise<Valued[]>} */
-async function valuedLevels(costs) {
-  const costOf = new Map(costs.map(({ sku, cost }) => [sku, millionthsOf(cost)]));
-  /** @type {{rows: import('../messages.d.ts').Stock[], next: string}} */
-  const { rows, next } = await readAll("ListStock", "stocks", { retiredToo: true }, MAX_LEVELS);
-  if (next !== "") {
+/** A period that has not ended is valued now. @param {import('../address.js').Address} address @returns {Request} */
+function requestOf(address) {
+  const { query } = address;
+  const place = withinScope({ warehouse: Number(query.get("warehouse") ?? 0), skuPrefix: query.get("sku") ?? "" });
+  const { until } = periodOf(address, 1);
+  return until && Date.parse(until) <= ledgerNow() ? { ...place, ...basisOf(address, true), until } : place;
+}
+
+/** @param {Request} request @returns {Promise<Quantities>} */
+async function currentQuantities(request) {
+  const at = ledgerNow();
+  const { rows, next } = await readAll("ListStock", "stocks", { ...request, retiredToo: true }, MAX_LEVELS);
+  return { levels: rows, isComplete: next === "", at, notes: [] };
+}
+
+/** The closings of the movement report, so that the two reports agree. @param {Request} request @param {number} at the period's last millisecond @returns {Promise<Quantities>} */
+async function closingQuantities(request, at) {
+  const since = new Date(at).toISOString();
+  const report = await readReportRows({ ...request, kind: "REPORT_KIND_MOVEMENTS", since }, MAX_LEVELS);
+  const totals = movementTotals(report.rows);
+  const levels = report.rows.map(({ sku, warehouse, movements }) => {
+    const closing = Number(movements?.closing ?? 0);
+    return { sku, warehouse, onHand: Math.max(0, closing), shortfall: Math.max(0, -closing) };
+  });
+  const notes = [request.cutOff && finalityText({ ...report, totals }), estimateText(totals)];
+  return { levels, isComplete: report.isComplete, at, notes };
+}
+
+/** @param {Request} request @param {import('../imports/upload.js').CostRow[]} costs */
+async function valuation(request, costs) {
+  const { levels, isComplete, at, notes } = await (request.until
+    ? closingQuantities(request, Date.parse(request.until) - 1)
+    : currentQuantities(request));
+  if (!isComplete) {
     throw new Slip(`There are more than ${counted(MAX_LEVELS, "stock level")}. Use the command holdfast report value.`);
   }
-  return rows
-    .filter(({ onHand }) => onHand > 0)
-    .map(({ sku, warehouse, onHand }) => {
+  const costOf = new Map(costs.map(({ sku, cost }) => [sku, millionthsOf(cost)]));
+  const rows = levels
+    .filter(({ onHand, shortfall }) => onHand > 0 || shortfall > 0)
+    .map(({ sku, warehouse, onHand, shortfall }) => {
       const cost = costOf.get(sku);
-      return { sku, warehouse, onHand, cost, value: cost === undefined ? undefined : cost * BigInt(onHand) };
+      const values = cost !== undefined && { value: cost * BigInt(onHand), shortfallValue: cost * BigInt(shortfall) };
+      return /** @type {Valued} */ ({ sku, warehouse, onHand, shortfall, cost, ...values });
     });
+  return { rows, at, notes };
 }
 
-/** @param {Valued[]} levels @param {number} when */
-function totalText(levels, when) {
-  const total = levels.reduce((sum, { value = 0n }) => sum + value, 0n);
-  const unknown = levels.filter(({ cost }) => cost === undefined).length;
-  const omission = unknown > 0 ? ` It leaves out ${counted(unknown, "stock level")} without a cost.` : "";
-  const scope = mayRead("", 0) ? "" : " It covers only the stock that your roles allow.";
-  return `The total is ${moneyText(total)}, without units in transit.${omission}${scope} As of ${fullTimeText(when)}.`;
+/** @param {Valued[]} rows @param {'value' | 'shortfallValue'} part */
+const valueOf = (rows, part) => rows.reduce((sum, row) => sum + (row[part] ?? 0n), 0n);
+
+/** @param {Valued[]} rows @param {'onHand' | 'shortfall'} part */
+const unitsOf = (rows, part) => rows.reduce((sum, row) => sum + row[part], 0);
+
+/** What the total leaves out. @param {Valued[]} rows */
+function omissions(rows) {
+  const unknown = rows.filter(({ cost }) => cost === undefined).length;
+  const shortfall = unitsOf(rows, "shortfall");
+  return [
+    unknown > 0 && `It leaves out ${counted(unknown, "stock level")} without a cost.`,
+    shortfall > 0 &&
+      `It is not reduced by a shortfall of ${counted(shortfall, "unit")}, worth ${moneyText(valueOf(rows, "shortfallValue"))}.`,
+    !mayRead("", 0) && "It covers only the stock that your roles allow.",
+  ];
 }
 
-/** A card that shows how the file is read, and then the values. @param {import('../imports/file_form.js').FileForm} form has read its file */
-export function stockValueSection(form) {
+/** @param {Valued[]} rows */
+const totalText = (rows) =>
+  [`The total is ${moneyText(valueOf(rows, "value"))}, without units in transit.`, ...omissions(rows)]
+    .filter(Boolean)
+    .join(" ");
+
+/** @param {Request} request @param {Awaited<ReturnType<typeof valuation>>} valued @param {Valued[]} rows those that are exported */
+function describe(request, { at, notes }, rows) {
+  /** @type {import('../workbook.js').Fact[]} */
+  const totals = [
+    ["Total: On hand", unitsOf(rows, "onHand")],
+    ["Total: Value", moneyCell(valueOf(rows, "value"))],
+    ["Total: Shortfall", unitsOf(rows, "shortfall")],
+    ["Total: Shortfall value", moneyCell(valueOf(rows, "shortfallValue"))],
+  ];
+  const summary = summaryOf("Value", [["As of", timeCell(at)]], request, totals, [totalText(rows), ...notes]);
+  return { period: dayText(at), summary };
+}
+
+/**
+ * A card that shows how the file is read, and then the values. `update` calculates them again for a changed address.
+ * @param {import('../imports/file_form.js').FileForm} form has read its file @param {import('../address.js').Address} address
+ */
+export function stockValueSection(form, address) {
   const table = new Table("Stock value", columns, keyText, "Nothing is on hand.");
   const problem = el("p", { class: "told", role: "alert" });
   const result = el("div");
+  /** The newest calculation. The results of earlier ones are dropped. @type {Request | undefined} */
+  let latest;
   const calculate = async () => {
+    const request = requestOf(address);
+    latest = request;
     fill(problem);
+    fill(result, el("p", { class: "note busy" }, "Calculating…"));
     try {
-      const when = ledgerNow();
-      const levels = await valuedLevels((await form.rows()).costs ?? []);
-      await table.show(levels);
-      fill(result, el("p", { class: "toolbar", role: "status" }, totalText(levels, when), table.saver), table.node);
+      const valued = await valuation(request, (await form.rows()).costs ?? []);
+      if (latest === request) {
+        await table.show(valued.rows);
+      }
+      if (latest === request) {
+        const texts = [totalText(valued.rows), `As of ${fullTimeText(valued.at)}.`, ...valued.notes];
+        table.describe = (rows) => describe(request, valued, rows);
+        fill(
+          result,
+          el("p", { class: "toolbar", role: "status" }, texts.filter(Boolean).join(" "), table.saver),
+          request.until && el("p", { class: "note" }, basisText(request)),
+          table.node,
+        );
+      }
     } catch (error) {
-      if (!(error instanceof Slip || error instanceof CallError)) {
+      if (!(error instanceof Slip || error instanceof CallError || error instanceof ReportTimeout)) {
         throw error;
       }
-      fill(problem, error.message);
+      if (latest === request) {
+        fill(result);
+        fill(problem, error instanceof Slip ? error.message : `The value cannot be calculated: ${error.message}.`);
+      }
     }
   };
   form.follow(() => fill(result));
-  return section(
+  const node = section(
     `Stock value from ${form.file.name}`,
     [primaryAction("Calculate", "", calculate)],
     el("form", { class: "stack", onsubmit: (event) => event.preventDefault() }, problem, form.node),
     result,
   );
+  return { node, update: () => void (latest && calculate()) };
 }

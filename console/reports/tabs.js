@@ -4,7 +4,7 @@ import { el } from "../dom.js";
 import { kinds } from "./kinds.js";
 
 /** The filters that stay when another report is chosen. */
-const SHARED = ["days", "since", "until", "warehouse", "sku", "by"];
+const SHARED = ["days", "since", "until", "warehouse", "sku", "by", "cutoff"];
 
 /** @param {import('../address.js').Address} address @param {string} current */
 export function reportTabs(address, current) {

@@ -77,7 +77,7 @@ VIEWS = {
     "value": ("reports/value", "Value the stock"),
     "move-form": ("stock/MUG-SAGE", "Time", "More actions", "Move"),
     "stock-actions": ("stock/MUG-SAGE", "Time", "More actions"),
-    "export": ("stocks", "Cotton apron", "Export CSV"),
+    "export": ("stocks", "Cotton apron", "Export"),
     "receive-form": ("transfer/PO-2041", "Received", "Receive"),
     "receive-preview": ("transfer/PO-2041", "Received", "Receive", "Continue"),
     "reorder-preview": ("reports/reorder", "All rows", "Apply suggestions", "Continue"),

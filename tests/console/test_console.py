@@ -136,14 +136,14 @@ class Pages(Console):
         page = self.open("#/stocks?warehouse=8")
         page.wait("document.querySelectorAll('main tbody tr').length === 100")
         page.run("{ const real = URL.createObjectURL; URL.createObjectURL = (blob) => { blob.text().then((text) => (window.saved = text)); return real(blob) } }; 0")
-        page.click("button", "CSV")
+        page.click("button", "Export")
         page.click("button", "For programs")
         lines = page.wait("window.saved").removeprefix("\ufeff").splitlines()
         self.assertEqual([line.split(",")[0] for line in lines], ["sku", *skus])
         self.assertEqual(lines[0], "sku,warehouse,available,on_hand,reserved,kept_back,coming,backordered,low_from,state,confirmed,damaged,inspection,in_quotas,exported")
         page.click(".pager a", "Next page")
         page.wait("document.querySelector('main tbody').textContent.includes('long-0100')")
-        page.wait_text("CSV", "header.page")
+        page.wait_text("Export", "header.page")
 
     def test_totals_of_many_stock_levels_come_from_the_node(self):
         node = self.open_cluster(1).leader()

@@ -104,7 +104,7 @@ class Orders(LongCase):
         user.page.tab.unroute("**/ListOrders")
 
         user.visit("#/orders?state=any&find=z-s", "z-sold")
-        self.warns_on_the_first_screen("the open orders and the 10,000 most recently closed", "Export CSV", "Search")
+        self.warns_on_the_first_screen("the open orders and the 10,000 most recently closed", "Export", "Search")
 
         user.visit("#/orders?state=any", "a-sold")
         user.page.settled("0")
@@ -197,9 +197,9 @@ class EveryList(LongCase):
             if address == "order/edited":
                 self.warns_on_the_first_screen("the latest 1,000 changes", "holdfast order history")
             elif address == "reports/abc":
-                self.warns("Sorting and filtering cover only the first 1,000 of 10,0", "Export CSV")
+                self.warns("Sorting and filtering cover only the first 1,000 of 10,0", "Export")
             else:
-                self.warns_on_the_first_screen("Sorting and filtering cover only", "10,000", "Export CSV")
+                self.warns_on_the_first_screen("Sorting and filtering cover only", "10,000", "Export")
         user.visit("#/transfers?sku=POT&warehouse=2", "No match so far")
         self.warns_on_the_first_screen("holdfast export transfers")
         user.visit("#/orders?state=any", "open-0")
@@ -241,7 +241,7 @@ class EveryList(LongCase):
         self.assertEqual([row[0] for row in self.export("For programs")[-2:]], ["c01999", "z-open"])
         add_cancelled(range(2000, CAP))
         user.visit("#/counts", "c00000")
-        self.warns_on_the_first_screen("open counts may be missing", "Export CSV")
+        self.warns_on_the_first_screen("open counts may be missing", "Export")
 
     def test_approvals(self):
         user = self.open_console()

@@ -15,7 +15,7 @@ from user import User
 
 REFUSAL = {"status": 400, "json": {"code": "failed_precondition", "message": "busy"}, "headers": {"holdfast-node": "1"}}
 # Buttons that change nothing.
-VIEWING = re.compile(r"Export CSV|As shown.*|For programs.*|Calculate totals|Pause")
+VIEWING = re.compile(r"Export|Workbook.*|As shown.*|For programs.*|Calculate totals|Pause")
 
 
 class SharedBrowser(TeamCase):

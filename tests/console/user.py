@@ -207,7 +207,7 @@ class User:
 
     def export(self, kind: str, within: str = "main") -> pathlib.Path:
         with self.page.tab.expect_download() as download:
-            self.pick(kind, "Export CSV", within)
+            self.pick(kind, "Export", within)
         return pathlib.Path(download.value.path())
 
     def problems(self) -> list[str]:
