@@ -46,6 +46,7 @@ function isFailure(body) {
 function plainMessage(message) {
   return message
     .replace(/^(commands\[\d+\]: )+/, '')
+    .replace(/create it with: holdfast lot put/, 'use “Add lot” under Lots first')
     .replace(/(; to [^;]*, run:|, or [^;.]* with:?) holdfast lot (list|put)/g, '')
     .replace(/ with `holdfast [^`]*`/, '')
     .replace(/^(until must be later than since|the period is empty: since .*)$/, 'the first day must not be after the last day, or in the future')

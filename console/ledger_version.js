@@ -33,10 +33,23 @@ export function versionRefusal(status) {
   return status && status.ledgerVersion < REQUIRED_VERSION ? `${explanation(status.ledgerVersion)}\n${COMMAND}` : "";
 }
 
+/** The status that requireLedgerVersion has found for the current preview. @type {import('./messages.d.ts').Status | null} */
+let planned = null;
+
+/** Whether the previous release's rules apply. The next release deletes its uses. */
+export const hasPreviousRules = () => (planned?.ledgerVersion ?? 0) <= REQUIRED_VERSION;
+
+/** The value of a flag that a node of the previous release would refuse. Its rules do not need it. @param {boolean} isMeant */
+export function newFlag(isMeant) {
+  const { ledgerVersion = 0, ledgerVersionReady = 0 } = planned ?? {};
+  return (isMeant && Math.max(ledgerVersion, ledgerVersionReady) > REQUIRED_VERSION) || undefined;
+}
+
 /** Throws a Slip if the ledger version is too low. It asks the node first, which may have just raised the version. */
 export async function requireLedgerVersion() {
-  const isKnown = (health.status?.ledgerVersion ?? 0) >= REQUIRED_VERSION;
-  const refusal = isKnown ? "" : versionRefusal(await readStatus());
+  const isNewest = (health.status?.ledgerVersion ?? 0) > REQUIRED_VERSION;
+  planned = isNewest ? health.status : await readStatus();
+  const refusal = versionRefusal(planned);
   if (refusal) {
     throw new Slip(refusal);
   }

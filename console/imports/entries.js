@@ -1,6 +1,7 @@
 // Turns the rows of a file into commands, each with its rows of the preview. What already matches the ledger gets none.
 import { el } from "../dom.js";
 import { itemLabel, readItems } from "../items.js";
+import { newFlag } from "../ledger_version.js";
 import { mayStock } from "../scope.js";
 import { shift, subject } from "../tasks/levels.js";
 import { policyDifference, policyParts } from "../tasks/policies.js";
@@ -66,7 +67,8 @@ function quantityEntry(pair, onHand, common) {
     byLot: true,
     lots: row.lots.map(({ lot, quantity, expires, expiresAt }) => ({ lot, quantity, expires, expiresAt })),
   };
-  const request = { sku, warehouse, onHand, ...common, ...guard, ...stated, ...lots };
+  const reactivate = newFlag(row.reactivates === true);
+  const request = { sku, warehouse, onHand, ...common, ...guard, ...stated, ...lots, reactivate };
   /** @type {(keyof import('../messages.d.ts').Stock)[]} */
   const parts = ["version", "shortfall", "retired", ...marks.map(([part]) => part)];
   if (row.lots) {

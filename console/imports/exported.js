@@ -1,6 +1,7 @@
 // The column `exported` of an export of the inventory, and the merge that reduces such a file to its edited cells.
 // cluster/files/exported_cell.h describes the cell, and cluster/commands/import/edits/edits.h the rules.
 import { itemName } from "../items.js";
+import { hasPreviousRules } from "../ledger_version.js";
 import { warn } from "../notices.js";
 import { counted } from "../words.js";
 import { unitsIn } from "./file_lots.js";
@@ -17,6 +18,7 @@ const MARKS = /** @type {const} */ (["damaged", "inspection"]);
 /** The most rows that the node reads from an upload. */
 const MAX_IMPORTED_ROWS = 10000;
 const OUTDATED = "the edited value has changed since the export";
+const COMPUTED = "the column “Available” is computed and cannot be imported; edit “On hand” instead";
 const FAULTS = {
   copied: "the row was exported for another stock level or lot",
   displaced: "the row's cell in the column “exported” is in another row",
@@ -41,6 +43,7 @@ function exportedCell(stock, name = "") {
     inspection: stock.inspection,
     retired: Number(stock.retired),
     shortfall: stock.shortfall,
+    available: String(stock.available), // also 0, because only older exports lack it
   };
   return Object.entries(values)
     .filter(([, value]) => value)
@@ -144,8 +147,12 @@ function mergeQuantities(merge) {
   if (edits.length === 0) {
     return {};
   }
-  if (!row.asOf && (stock.retired ? row.retired || !exported.retired : row.retired && !exported.retired)) {
-    return stock.retired ? "the stock level is retired" : "the file marks the stock level as retired";
+  const reactivates = !row.asOf && exported.retired && !row.retired;
+  if (!row.asOf && row.retired && !exported.retired && !stock.retired) {
+    return "the file marks the stock level as retired";
+  }
+  if (!row.asOf && stock.retired && !reactivates && hasPreviousRules()) {
+    return "the stock level is retired";
   }
   const isHidden = [rest, ...lots].some((each) => edits.includes(each)) && hasHiddenChange(merge);
   if (!row.asOf && (isHidden || edits.some((each) => each.present !== each.exported))) {
@@ -163,6 +170,7 @@ function mergeQuantities(merge) {
     lots: row.lots && mergedLots,
     statesMarks: row.statesMarks,
     isEdited: true,
+    reactivates,
     unsellable: row.unsellable?.isMarks && !exported.hasEditedMarks ? undefined : row.unsellable,
     ...Object.fromEntries(editedMarks.map(({ part, value }) => [part, value])),
   };
@@ -174,11 +182,15 @@ export function mergeEdits(pair) {
   const { line, sku, warehouse, exported } = row;
   /** @type {LevelRow} */
   const edits = { line, sku, warehouse, policy: {} };
+  if (exported?.hasEditedAvailable) {
+    return { pair: { row: edits, stock }, problems: [COMPUTED] };
+  }
   if (exported?.fault && (stock || !["copied", "displaced"].includes(exported.fault))) {
     return { pair: { row: edits, stock }, problems: [FAULTS[exported.fault]] };
   }
   if (!exported || !stock) {
-    return { pair, problems: [] };
+    const isRestored = exported !== undefined && !exported.fault && !row.retired && !row.asOf;
+    return { pair: isRestored ? { ...pair, row: { ...row, reactivates: true } } : pair, problems: [] };
   }
   const problems = new Set();
   const quantities = mergeQuantities({ ...pair, stock, exported });

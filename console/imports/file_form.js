@@ -63,6 +63,8 @@ export class FileForm {
 
   /** Options that come from other fields of the form. Empty ones are left out. @type {Options} */
   fixed = {};
+  /** The recalled and expired lots that an unread column could name. @type {import('./upload.js').BlockedLot[]} */
+  blockedLots = [];
 
   /** @param {File} file @param {import('./upload.js').Purpose} purpose */
   constructor(file, purpose) {
@@ -93,7 +95,7 @@ export class FileForm {
   read() {
     const fixed = Object.entries(this.fixed).filter(([, value]) => value !== "");
     const options = { ...this.#choices.options, ...Object.fromEntries(fixed) };
-    const key = JSON.stringify(options);
+    const key = JSON.stringify([options, this.blockedLots]);
     if (this.#latest?.key !== key) {
       this.#latest = { key, reading: this.#readAfter(this.#latest?.reading, options, key) };
     }
@@ -128,7 +130,7 @@ export class FileForm {
     this.node.ariaBusy = "true";
     await Promise.allSettled([previous]);
     try {
-      const reading = await readTable(this.file, this.purpose, options);
+      const reading = await readTable(this.file, this.purpose, options, this.blockedLots);
       if (this.#latest?.key === key) {
         this.#show(reading);
         this.node.ariaBusy = "false";

@@ -1,6 +1,8 @@
 // The lots of a file that is read by lot: how they differ from the ledger's, and what the console cannot import.
 import { readNow } from "../calls.js";
 import { Slip } from "../forms/fields.js";
+import { hasExpired, MAX_LOT_ROWS } from "../lots/records.js";
+import { readAll } from "../paging.js";
 import { subject } from "../tasks/levels.js";
 import { nameText, number } from "../words.js";
 
@@ -43,6 +45,21 @@ export async function refuseNewRecalls({ recalls = [] }, pairs) {
       );
     }
   }
+}
+
+/** The recalled and expired lots of these rows' SKUs. @param {{sku: string}[]} rows @returns {Promise<import('./upload.js').BlockedLot[]>} */
+export async function readBlockedLots(rows) {
+  const skus = new Set(rows.map(({ sku }) => sku));
+  /** @param {import('../messages.d.ts').Lot} lot */
+  const keep = (lot) => skus.has(lot.sku) && (lot.recalled || hasExpired(lot));
+  await readNow("ListLots", { pageSize: 1 }); // brings this node up to date
+  const { rows: lots, next } = await readAll("ListLots", "lots", {}, MAX_LOT_ROWS, undefined, { keep });
+  if (next !== "") {
+    throw new Slip(
+      `The file's SKUs have more than ${number(MAX_LOT_ROWS)} blocked lots. Read it by lot, or use the command holdfast import.`,
+    );
+  }
+  return lots.map(({ sku, lot }) => ({ sku, lot }));
 }
 
 /** @param {import('../messages.d.ts').LotStock} lot */

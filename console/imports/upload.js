@@ -8,6 +8,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
 /** @typedef {'import' | 'count' | 'costs'} Purpose */
 /** The options of the command line, without their dashes. A flag is `true`. @typedef {Record<string, string | true>} Options */
 /** An option that lets the reading continue. `needs` is what the user must append to the value. @typedef {{option: string, value?: string, needs?: 'column' | 'warehouse'}} Remedy */
+/** @typedef {{sku: string, lot: string}} BlockedLot */
 /** @typedef {{text: string, remedies: Remedy[]}} Stop */
 /** @typedef {{line: number, sku: string, name?: string, barcode?: string, exportedName?: string}} ItemRow */
 /** @typedef {{lot: string, quantity: number, exported?: number, expires?: string, expiresAt?: string}} FileLot */
@@ -27,6 +28,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {boolean} retired
  * @property {boolean} isComplete the file still has the rows of all its lots
  * @property {boolean} hasEditedMarks
+ * @property {boolean} [hasEditedAvailable] and no other quantity
  * @property {boolean} hasOtherEdits of the shortfall or the policies for lots
  * @property {'copied' | 'displaced' | 'alteredSku' | 'damaged'} [fault] why no value is known; only a feed has the last two
  */
@@ -51,6 +53,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {Exported} [exported]
  * @property {{units: number, stop: number, isMarks: boolean, isPartlyExpired: boolean, isCertain: boolean}} [unsellable] `stop` is an index into the reading's `unsellable`
  * @property {boolean} [isEdited] set by mergeEdits if the quantity is to be sent
+ * @property {boolean} [reactivates] set by mergeEdits if the file explicitly puts the stock level on sale
  */
 
 /**
@@ -80,12 +83,12 @@ export async function snapshotOf(file) {
   return new File([await file.arrayBuffer()], file.name);
 }
 
-/** @param {File} file @param {Purpose} purpose @param {Options} options @returns {Promise<Reading>} */
-export async function readTable(file, purpose, options) {
+/** @param {File} file @param {Purpose} purpose @param {Options} options @param {BlockedLot[]} blockedLots @returns {Promise<Reading>} */
+export async function readTable(file, purpose, options, blockedLots) {
   try {
     await loadWarehouses(0);
     const names = warehouses().map(({ warehouse, name }) => ({ warehouse, name }));
-    return (await postTable({ name: file.name, purpose, options, warehouses: names }, file)).reply;
+    return (await postTable({ name: file.name, purpose, options, warehouses: names, blockedLots }, file)).reply;
   } catch (error) {
     throw error instanceof CallError ? new Slip(`The file could not be read: ${error.message}.`) : error;
   }

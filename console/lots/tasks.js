@@ -1,6 +1,6 @@
-// Tasks on a lot: block it, unblock it, correct its date, and write off its units.
+// Tasks on a lot: add it, block it, unblock it, correct its date, and write off its units.
 import { el } from "../dom.js";
-import { hint, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
+import { field, hint, quantityField, selectField, Slip, textOf, trimmedOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { levelsNow } from "../tasks/levels.js";
 import { conditions, planMark } from "../tasks/stock.js";
@@ -18,7 +18,7 @@ import { CANNOT_TELL, readUnverified, unlessFailed } from "./unverified.js";
 /** @param {Lot} key @param {string} verb */
 const titleOf = (key, verb) => ({ title: `${verb} lot ${lotText(key)}`, about: `Lot ${lotText(key)}` });
 
-/** @param {Lot} key @param {string} text */
+/** @param {{sku: string, lot: string}} key @param {string} text */
 const notice = (key, text) => () => ["Lot ", lotLink(key), ` of ${nameText(key.sku)} ${text}.`];
 
 /** @param {LotStock} row @param {string} status @returns {Change} */
@@ -27,6 +27,36 @@ const statusChange = (row, status) => [
   statusOf(row)[0],
   status,
 ];
+
+/** Units add their lot when they arrive. This is for a lot that the ledger would take for a misspelling of another. */
+export function addLot() {
+  openTask({
+    title: "Add lot",
+    fields: [
+      el("p", {}, "Use this only if units were refused because their lot's name resembles that of another lot."),
+      field("SKU", "sku", { required: true, autofocus: true, autocapitalize: "off" }),
+      field("Lot", "lot", { required: true, autocapitalize: "off" }),
+      expiryField({}),
+    ],
+    reasons: ["NEW"],
+    reason: "NEW",
+    async plan(data) {
+      const key = { sku: trimmedOf(data, "sku", "SKU"), lot: trimmedOf(data, "lot", "Lot") };
+      const dates = expiryFields(textOf(data, "expires"));
+      if (await lotNow(key.sku, key.lot)) {
+        throw new Slip(`Lot ${lotText(key)} already exists.`);
+      }
+      return {
+        steps: [{ method: "PutLot", request: { ...key, ...dates } }],
+        basis: "new lot", // otherwise it would change the date of a lot that was added meanwhile
+        words: "Add lot",
+        changes: [[`Lot ${lotText(key)}`, "", dates.expires ? `expires on ${dates.expires}` : "never expires"]],
+        cautions: ["Its units will go on sale, even if a lot with a similar name is recalled."],
+        done: notice(key, "was added"),
+      };
+    },
+  });
+}
 
 /** The reserved units that no other lot would cover. @param {LotStock[]} rows */
 async function uncoveredUnits(rows) {

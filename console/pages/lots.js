@@ -7,10 +7,10 @@ import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
 import { expiredPart } from "../lots/expired.js";
 import { DAY_MS, hasExpired, lotLink, readLotStock, statusOf } from "../lots/records.js";
-import { writeOffLot } from "../lots/tasks.js";
+import { addLot, writeOffLot } from "../lots/tasks.js";
 import { CANNOT_TELL, countButton, readUnverified, reasonText, unlessFailed } from "../lots/unverified.js";
 import { action, heading, mark, panel, section } from "../page.js";
-import { mayStock } from "../scope.js";
+import { mayEditSomeItems, mayStock } from "../scope.js";
 import { Table } from "../table.js";
 import { keyText } from "../tasks/levels.js";
 import { counted, dayText, nameText } from "../words.js";
@@ -249,7 +249,12 @@ export function lotsPage(address, again) {
 
   return {
     title: "Lots",
-    node: el("div", {}, heading("Lots", tools), panel([form], body)),
+    node: el(
+      "div",
+      {},
+      heading("Lots", tools, mayEditSomeItems() && action("Add lot", "", addLot)),
+      panel([form], body),
+    ),
     async refresh(signal) {
       const [list, filter, whenEmpty] = view();
       days.hidden = list !== expiring;

@@ -7,13 +7,23 @@ import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
 import { loadLaterMovements, mergeEdits } from "../imports/exported.js";
-import { loadLots, lotChanges, omittedLots, refuseNewRecalls, unitsIn, UNREAD_LOTS } from "../imports/file_lots.js";
+import {
+  loadLots,
+  lotChanges,
+  omittedLots,
+  readBlockedLots,
+  refuseNewRecalls,
+  unitsIn,
+  UNREAD_LOTS,
+} from "../imports/file_lots.js";
 import { groupBy } from "../imports/groups.js";
 import { unsellableStop } from "../imports/unsellable.js";
 import { withoutAdvice } from "../imports/wording.js";
+import { hasPreviousRules } from "../ledger_version.js";
 import { mayStock } from "../scope.js";
 import { counted, number, timeText } from "../words.js";
 import { levelsNow } from "./levels.js";
+import { retiredEverywhere } from "./retirement.js";
 import { sellableWith } from "./stock.js";
 import { newImportId, rememberImport } from "./undo.js";
 
@@ -45,8 +55,8 @@ function reasonToSkip(pair) {
   if (row.lots && unitsIn(row.lots) > (row.onHand ?? 0)) {
     return "the lots add up to more than is on hand";
   }
-  // Setting its quantity would put it on sale.
-  return row.retired && differs(pair) ? "the file marks the stock level as retired" : undefined;
+  const wouldSell = !stock?.retired || hasPreviousRules();
+  return row.retired && wouldSell && differs(pair) ? "the file marks the stock level as retired" : undefined;
 }
 
 /**
@@ -92,6 +102,20 @@ function refuseUnstockedPolicies(pairs) {
 }
 
 /** @param {Pair[]} pairs */
+async function retirementCautions(pairs) {
+  const set = pairs.filter((pair) => pair.row.onHand !== undefined && (pair.row.isEdited || differs(pair)));
+  const everywhere = await retiredEverywhere(set.filter(({ stock }) => !stock).map(({ row }) => row.sku));
+  const retired = set.filter(({ row, stock }) => stock?.retired ?? everywhere.has(row.sku));
+  const revived = retired.filter(({ row }) => row.reactivates || (hasPreviousRules() && !row.asOf));
+  const kept = retired.filter((pair) => !revived.includes(pair));
+  return [
+    revived.length > 0 && `${counted(revived.length, "retired stock level")} will be on sale again.`,
+    kept.length > 0 &&
+      `${counted(kept.length, "stock level stays", "stock levels stay")} retired, and off sale. To sell one, use “Set quantity” on its page. Lines: ${linesText(kept)}.`,
+  ];
+}
+
+/** @param {Pair[]} pairs */
 function levelCautions(pairs) {
   const set = pairs.filter((pair) => pair.row.onHand !== undefined && differs(pair));
   const created = set.filter(({ stock }) => stock === undefined).length;
@@ -99,7 +123,6 @@ function levelCautions(pairs) {
   const backorderable = set.filter(
     ({ row, stock }) => row.onHand === 0 && (row.policy.backorderLimit ?? stock?.backorderLimit ?? 0) > 0,
   ).length;
-  const revived = set.filter(({ row, stock }) => stock?.retired && !row.asOf).length;
   const keeping = pairs.filter((pair) => omittedLots(pair, true).length > 0).length;
   const [time, otherTime] = new Set(pairs.map(({ row }) => row.asOf).filter(Boolean));
   return [
@@ -108,7 +131,6 @@ function levelCautions(pairs) {
     short > 0 && `${counted(short, "stock level")} will have fewer units than orders have reserved.`,
     backorderable > 0 &&
       `${counted(backorderable, "stock level is", "stock levels are")} set to 0, but can still be backordered.`,
-    revived > 0 && `${counted(revived, "retired stock level")} will be on sale again.`,
     keeping > 0 && `${counted(keeping, "stock level")} will also keep the blocked lots that the file omits.`,
     pairs.some(({ row }) => row.hasLotPolicy) && "The policies for lots are not imported.",
     time !== undefined &&
@@ -195,6 +217,8 @@ async function pairsOf({ levels = [], hasWarehouses }, data) {
  */
 async function planImport(form, data, onDone) {
   form.fixed = { "as-of": timeOf(data, "asOf") ?? "" };
+  const { hasUnreadLots, levels: rows = [] } = await form.rows();
+  form.blockedLots = hasUnreadLots ? await readBlockedLots(rows) : [];
   const reading = await form.rows();
   const { levels = [], items = [], net } = reading;
   const isFeed = levels.some(({ asOf }) => asOf);
@@ -233,6 +257,7 @@ async function planImport(form, data, onDone) {
     cautions: [
       await limitCaution(entries),
       ...levelCautions(pairs),
+      ...(await retirementCautions(pairs)),
       Object.keys(net ?? {}).length > 0 && "The units that the feed leaves out are added to these quantities.",
       ...[...warned].map(
         ([problem, some]) =>

@@ -118,6 +118,7 @@ export function levelNotice({ stock }) {
   return [
     el("a", { href: stockHref(stock.sku, stock.warehouse) }, name(stock.sku)),
     `${inWarehouse(stock.warehouse)}: ${number(stock.onHand)} on hand now, ${number(stock.available)} available.`,
+    stock.retired && " It is retired.",
     stock.shortfall > 0 && ` The shortfall is ${number(stock.shortfall)}.`,
   ];
 }

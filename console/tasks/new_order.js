@@ -22,6 +22,7 @@ import { quotasNow } from "./quotas.js";
 /** @typedef {import('../messages.d.ts').Line} Line */
 
 const MAX_LINES_NAMED = 20;
+const POOL_REFUSAL = "The warehouses of the pool cannot fill this order.";
 
 /** @type {Record<string, {label: string, verb: string, result: string, method: string, confirm?: true}>} */
 const KINDS = {
@@ -43,6 +44,16 @@ function shortageText({ sku, reason, available, requested }) {
     default:
       return `${nameText(sku)}: ${word(reason)}`;
   }
+}
+
+/** What no warehouse of the pool can supply. The failed lines describe only its first warehouse. @param {import('../messages.d.ts').CheckStockResponse} check @returns {FailedLine[]} */
+function poolShortages({ failedLines, shortages }) {
+  const limited = failedLines.filter(({ reason }) => reason === "LIMIT_EXCEEDED");
+  const others = shortages.filter(({ sku }) => !limited.some((line) => line.sku === sku));
+  return [
+    ...limited,
+    ...others.map((each) => /** @type {FailedLine} */ ({ ...each, warehouse: 0, reason: "INSUFFICIENT_STOCK" })),
+  ];
 }
 
 /** Names the lines of a partial order that were reduced or dropped. @param {Line[]} requested @param {Line[]} granted */
@@ -102,17 +113,14 @@ async function checkStock(lines, terms, lots) {
   }
   // A named lot may be short-dated, and so have units that are not available otherwise.
   if (check.failedLines.some(({ sku }) => !lots.some((lot) => lot.sku === sku)) && !terms.fill) {
-    // A failed line describes one warehouse, and a shortage all that the order may use.
-    const short = check.failedLines.map((line) => {
-      const shortage = check.shortages.find(({ sku }) => sku === line.sku);
-      const isSoldElsewhere = Number(shortage?.available) > 0 && line.reason !== "LIMIT_EXCEEDED";
-      return { ...line, ...shortage, reason: isSoldElsewhere ? "INSUFFICIENT_STOCK" : line.reason };
-    });
+    const short = terms.placement.pool ? poolShortages(check) : check.failedLines;
+    const failed = check.failedLines.filter(({ sku }) => short.some((line) => line.sku === sku));
     const causes = [
       ...(await splitTexts(lines, terms.placement)),
-      ...(await quotaTexts(check.failedLines, terms.placement.channel)),
+      ...(await quotaTexts(failed, terms.placement.channel)),
     ];
-    throw new Slip([`${listText([...new Set(short.map(shortageText))])}.`, ...causes].join(" "));
+    const lacks = short.length > 0 ? [`${listText([...new Set(short.map(shortageText))])}.`] : [];
+    throw new Slip([...lacks, ...causes].join(" ") || POOL_REFUSAL);
   }
   return check;
 }
@@ -180,7 +188,9 @@ async function planOrder(editor, data) {
       lots.length === 0 &&
       verdict !== "LOT_REQUIRED" &&
       failedLines.length > 0 &&
-      `Refused. ${listText(failedLines.map(shortageText))}.`,
+      (placement.pool && verdict !== "LIMIT_EXCEEDED"
+        ? `${POOL_REFUSAL} Select Continue to see what is missing now.`
+        : `Refused. ${listText(failedLines.map(shortageText))}.`),
   };
 }
 

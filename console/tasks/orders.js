@@ -43,12 +43,16 @@ const endedLines = part((line) => line.released + line.expired);
 /** Cancelling such an order would restock units that have left. @param {Order} order */
 export const isPartlyShipped = (order) => heldLines(order).length > 0 && returnableLines(order).length > 0;
 
-/** After "Cancel the rest", shipped units come back only through a return. @param {Order} order */
+/** Whether the user may date a return back to the sale. @param {Order} order */
+const mayBackdate = ({ lines, channel }) => maySellLines(lines, "") || mayRecord(lines, channel);
+
+/** The shipped units of a confirmed order come back through a return, unless the sale was a mistake. @param {Order} order */
 export function canCancel(order) {
   if (returnableLines(order).length === 0) {
     return heldLines(order).length > 0;
   }
-  return !isPartlyShipped(order) && !(order.confirmedAt && order.lines.some((line) => line.released > 0));
+  const isUndoable = mayBackdate(order) && order.lines.every((line) => line.released === 0);
+  return !isPartlyShipped(order) && (!order.confirmedAt || isUndoable);
 }
 
 /** The units that a forced shipment can take. @type {Part} */
@@ -220,6 +224,13 @@ async function planCancellation(shown, order, data) {
     throw new Slip("This order has shipped. Take a return when its units are back.");
   }
   const isMistake = data.has("mistake");
+  if (order.confirmedAt && !isMistake) {
+    throw new Slip(
+      "This order has shipped. Take a return when its units are back. If they never left, select “The sale was a mistake”.",
+    );
+  }
+  // The ledger moves a time that precedes the sale to the time of the sale.
+  const request = { orderId, occurredAt: isMistake ? order.createdAt : undefined };
   const recounted = await countedSinceSale(order, sold);
   const arriving = sold.map((line) => (isMistake && recounted.includes(line) ? { ...line, quantity: 0 } : line));
   const named = someOf(
@@ -227,8 +238,9 @@ async function planCancellation(shown, order, data) {
     MAX_SKUS_NAMED,
   );
   return {
-    // The ledger moves a time that precedes the sale to the time of the sale.
-    steps: [{ method: "Cancel", request: { orderId, occurredAt: isMistake ? order.createdAt : undefined } }],
+    steps: [
+      order.confirmedAt ? { method: "ReturnOrder", request: { ...request, all: true } } : { method: "Cancel", request },
+    ],
     words: "Cancel order",
     changes: await shifts(arriving, "onHand", 1),
     cautions: [
@@ -243,8 +255,7 @@ async function planCancellation(shown, order, data) {
 
 /** @param {Order} shown */
 export function cancelOrder(shown) {
-  const mayBackdate = maySellLines(shown.lines, "") || mayRecord(shown.lines, shown.channel);
-  const canBackdate = returnableLines(shown).length > 0 && mayBackdate;
+  const canBackdate = returnableLines(shown).length > 0 && mayBackdate(shown);
   const fields = [canBackdate && checkField("The sale was a mistake: the units never left", "mistake")];
   const reasons = ["CUSTOMER_CANCELLED", "NOT_PAID", "FRAUD", "MISTAKE"];
   openOrderTask(shown, "Cancel", { fields, reasons }, (order, data) => planCancellation(shown, order, data));

@@ -4,6 +4,7 @@ import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import {
   barcodeField,
+  checkField,
   field,
   fieldRow,
   positiveQuantityOf,
@@ -20,6 +21,7 @@ import { barcodeDoubt, skuDoubt } from "../forms/lookalikes.js";
 import { limitCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { hasPreviousRules, newFlag } from "../ledger_version.js";
 import { singleLotFields, singleLotOf } from "../lots/fields.js";
 import { ASSUMED_CAUTION, namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
 import { isBlocked, readLotStock } from "../lots/records.js";
@@ -29,7 +31,9 @@ import { counted, nameText, number } from "../words.js";
 import { openCountDoubts } from "./count_conflicts.js";
 import { levelNotice, levelNow, movementRows, onHandAfter, onHandText, shift } from "./levels.js";
 import { quotasNow } from "./quotas.js";
+import { isRetired } from "./retirement.js";
 
+/** @typedef {import('../forms/task_dialog.js').Change} Change */
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
 /** @typedef {import('../messages.d.ts').Stock} Stock */
 /** @typedef {import('./levels.js').Key} Key */
@@ -108,26 +112,49 @@ function setCautions(stock, onHand) {
   ];
 }
 
-/** @param {Key} key @param {Stock | undefined} stock @param {number} onHand @returns {Promise<Plan>} */
-async function planSet(key, stock, onHand) {
-  if (stock?.onHand === onHand && !stock.retired && stock.shortfall === 0) {
-    throw new Slip(`The quantity on hand is already ${number(onHand)}.`);
+const REACTIVATE = "Put it on sale again";
+
+/** It stays hidden until the stock level turns out to be retired. @param {Stock} [shown] */
+const reactivationField = (shown) => Object.assign(checkField(REACTIVATE, "reactivate"), { hidden: !shown?.retired });
+
+/**
+ * @param {Key} key @param {Stock | undefined} stock @param {FormData} data
+ * @param {HTMLElement} reactivation from reactivationField
+ * @returns {Promise<Plan>}
+ */
+async function planSet(key, stock, data, reactivation) {
+  const onHand = quantityOf(data, "onHand", "On hand");
+  const retired = await isRetired(key, stock);
+  const reactivates = retired && data.has("reactivate");
+  const staysRetired = retired && !reactivates;
+  const howToSell = staysRetired ? ` To sell it, select “${REACTIVATE}”.` : "";
+  reactivation.hidden = !retired;
+  if (stock?.onHand === onHand && !reactivates && stock.shortfall === 0) {
+    throw new Slip(`The quantity on hand is already ${number(onHand)}.${howToSell}`);
+  }
+  if (staysRetired && hasPreviousRules()) {
+    throw new Slip(
+      `This stock level is retired, and at this ledger version a new quantity puts it on sale. To keep it retired, use Adjust.${howToSell}`,
+    );
   }
   const sellable = sellableWith(stock, onHand);
   const missing = Math.max(0, (stock?.reserved ?? 0) - sellable);
   const advice = "Your change was not saved. Review it and try again.";
+  const guards = { expectedVersion: stock?.version ?? 0, force: missing > 0 };
+  const available = staysRetired ? 0 : await availableWith(key, stock, sellable);
   return {
-    steps: [
-      { method: "SetStock", request: { ...key, onHand, expectedVersion: stock?.version ?? 0, force: missing > 0 } },
-    ],
+    steps: [{ method: "SetStock", request: { ...key, onHand, ...guards, reactivate: newFlag(reactivates) } }],
     words: `Set to ${number(onHand)}${missing > 0 ? " anyway" : ""}`,
     changes: [
       ["On hand", stock ? number(stock.onHand) : "not stocked", number(onHand)],
       ...(stock?.shortfall ? [shift("Shortfall", stock.shortfall, -stock.shortfall)] : []),
-      ["Available", stock ? number(stock.available) : "", number(await availableWith(key, stock, sellable))],
+      ["Available", stock ? number(stock.available) : "", number(available)],
+      ...(reactivates ? [/** @type {Change} */ (["Status", "retired", "on sale"])] : []),
     ],
     cautions: [
       await limitCaution(onHand - (stock?.onHand ?? 0)),
+      staysRetired &&
+        `${stock ? "This stock level stays retired" : "This SKU is retired everywhere, so the new stock level is retired too"}. To sell it, go back and select “${REACTIVATE}”.`,
       overcommitCaution(stock, missing),
       ...setCautions(stock, onHand),
     ],
@@ -141,6 +168,7 @@ async function planSet(key, stock, onHand) {
 
 /** @param {Key} key @param {Stock | undefined} shown */
 export function setStock(key, shown) {
+  const reactivation = reactivationField(shown);
   openTask({
     ...titleOf(key, "Set"),
     fields: [
@@ -148,9 +176,10 @@ export function setStock(key, shown) {
         autofocus: true,
         placeholder: shown && `Currently ${number(shown.onHand)}`,
       }),
+      reactivation,
     ],
     reasons: ["COUNT", "CORRECTION", "NEW"],
-    plan: async (data) => planSet(key, await levelNow(key), quantityOf(data, "onHand", "On hand")),
+    plan: async (data) => planSet(key, await levelNow(key), data, reactivation),
   });
 }
 
@@ -188,18 +217,19 @@ async function withItem(plan, sku, data) {
 }
 
 export function addSku() {
+  const reactivation = reactivationField();
   openTask({
     title: "Add SKU",
     fields: [
       field("SKU", "sku", { required: true, autofocus: true, autocapitalize: "off" }),
       mayEditSomeItems() && fieldRow(field("Name", "name", { placeholder: "Optional" }), barcodeField()),
       fieldRow(warehouseField("Warehouse", "warehouse"), quantityField("On hand", "onHand")),
+      reactivation,
     ],
     reasons: ["NEW"],
     reason: "NEW",
     async plan(data) {
       const key = { sku: trimmedOf(data, "sku", "SKU"), warehouse: await warehouseOf(data, "warehouse") };
-      const onHand = quantityOf(data, "onHand", "On hand");
       const stock = await levelNow(key);
       const { about } = titleOf(key, "");
       if (stock && !stock.retired) {
@@ -208,7 +238,7 @@ export function addSku() {
         );
       }
       return {
-        ...(await withItem(await planSet(key, stock, onHand), key.sku, data)),
+        ...(await withItem(await planSet(key, stock, data, reactivation), key.sku, data)),
         doubts: [await skuDoubt(key.sku), await barcodeDoubt(key.sku, textOf(data, "barcode").trim())],
         words: `Add ${about}`,
         done(outcome) {

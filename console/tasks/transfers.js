@@ -9,6 +9,7 @@ import { skuDoubt } from "../forms/lookalikes.js";
 import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { newFlag } from "../ledger_version.js";
 import { proposePicks } from "../lots/picking.js";
 import { namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
 import { readAll } from "../paging.js";
@@ -17,6 +18,7 @@ import { mayStock } from "../scope.js";
 import { inWarehouse, warehouseName } from "../warehouse_names.js";
 import { change, counted, name, nameText, number, timeText } from "../words.js";
 import { keyText, levelsNow, shift, shifts, subject, suggestId, unitsOf } from "./levels.js";
+import { retiredCaution } from "./retirement.js";
 import { conditions } from "./stock.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
@@ -34,19 +36,21 @@ const at = (lines, warehouse) => lines.map((line) => ({ ...line, warehouse }));
 /** @param {string} transferId @returns {Pick<Plan, 'refused'>} */
 const duplicateId = (transferId) => ({
   refused: ({ verdict }) =>
-    verdict === "ALREADY_EXISTS" && `${nameText(transferId)} is already in transit. Choose another reference.`,
+    verdict === "ALREADY_EXISTS" &&
+    `${nameText(transferId)} is already in transit, or was just received. Check it under Transfers, or choose another reference.`,
 });
 
-/** The ledger lets a closed transfer's id be used again, so it does not notice a double entry. @param {string} transferId */
-async function reusedIdCaution(transferId) {
+/** The closed transfer with this id, if it has received units. @param {string} transferId */
+async function receivedBefore(transferId) {
   /** @type {import('../messages.d.ts').GetTransferResponse | undefined} */
   const closed = await unlessDenied(readNow("GetTransfer", { transferId, closed: true }));
-  const received = closed?.transfer?.total?.received ?? 0;
-  return (
-    received > 0 &&
-    `${nameText(transferId)} was already received (${counted(received, "unit")}, ${timeText(closed?.transfer?.closedAt ?? "")}). If these are the same goods, they will be booked twice.`
-  );
+  return (closed?.transfer?.total?.received ?? 0) > 0 ? closed?.transfer : undefined;
 }
+
+/** @param {Transfer | undefined} closed from receivedBefore */
+const reusedIdCaution = (closed) =>
+  closed !== undefined &&
+  `${nameText(closed.transferId)} was already received (${counted(closed.total?.received ?? 0, "unit")}, ${timeText(closed.closedAt ?? "")}). If these are the same goods, they will be booked twice.`;
 
 /** The quantity of a stock level that counts units in this condition. @param {string | undefined} condition */
 const markOf = (condition) =>
@@ -70,24 +74,31 @@ async function planDelivery(editor, data) {
   const { lines } = await editor.movement(toWarehouse);
   const levels = await levelsNow(lines);
   const unknown = lines.filter((_, i) => levels[i] === undefined).map(({ sku }) => sku);
+  const closed = await receivedBefore(transferId);
+  const isInstalment = closed?.fromOutside === true && closed.toWarehouse === toWarehouse;
+  const reused = reusedIdCaution(closed);
   const request = {
     transferId,
     toWarehouse,
     fromOutside: true,
+    reuseId: newFlag(isInstalment),
     expectedAt: timeOf(data, "expected"),
     lines: at(lines, 0),
   };
-  const reused = await reusedIdCaution(transferId);
   return {
     steps: [{ method: "ShipTransfer", request }],
     basis: String(reused),
-    doubts: await Promise.all(unknown.slice(0, MAX_QUESTIONED).map(skuDoubt)),
+    doubts: [
+      isInstalment && `${reused} Confirm only if this is a further instalment.`,
+      ...(await Promise.all(unknown.slice(0, MAX_QUESTIONED).map(skuDoubt))),
+    ],
     words: `Expect ${counted(unitsOf(lines), "unit")}`,
     changes: lines.map((line, i) => shift(subject(line, "Incoming"), levels[i]?.incoming ?? 0, line.quantity)),
     cautions: [
       unknown.length > 0 &&
         `Not yet stocked${inWarehouse(toWarehouse)}, and added by this delivery: ${unknown.map(nameText).join(", ")}.`,
-      reused,
+      await retiredCaution(lines),
+      !isInstalment && reused,
     ],
     done: () => ["Delivery ", transferLink(transferId), " is expected."],
     ...duplicateId(transferId),
@@ -144,6 +155,7 @@ async function planMove(editor, data) {
   }
   const arriving = at(lines, toWarehouse);
   const byLot = await previewLots(lots, "remove", force.isForced);
+  byLot.cautions.push(await retiredCaution(arriving));
   const unnamed = mark ? [] : lines.filter(({ sku }) => !lots.some((lot) => lot.sku === sku));
   const picks = await proposePicks(unnamed);
   byLot.cautions.push(
@@ -173,7 +185,7 @@ async function planMove(editor, data) {
     );
   }
   const transferId = textOf(data, "id").trim() || suggestId("transfer");
-  const reused = await reusedIdCaution(transferId);
+  const reused = reusedIdCaution(await receivedBefore(transferId));
   return {
     steps: [{ method: "ShipTransfer", request: { ...request, transferId, expectedAt: timeOf(data, "expected") } }],
     basis: String(reused),
@@ -337,7 +349,8 @@ async function planReceipt(transferId, entered) {
       ...byLot.cautions,
       transfer.fromOutside && (await unassignedCaution(at(arrived, transfer.toWarehouse), lots)),
       rest > 0 && `${counted(rest, "unit stays", "units stay")} in transit. Receive or cancel the rest later.`,
-      await reusedIdCaution(transferId),
+      await retiredCaution(at(arrived, transfer.toWarehouse)),
+      reusedIdCaution(await receivedBefore(transferId)),
       approval,
     ],
     refused: ({ verdict, message }) =>

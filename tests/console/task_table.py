@@ -99,6 +99,7 @@ TASKS = {
     "importFile": Task("stock", STOPS, "#/import", "Stock and items", file=SHEET),
     "undoImport": Task("stock", STOPS, "#/import", "Undo by id", (IMPORTED,), {"id": "{tag}"}),
     "writeOffLot": Task("stock", ADDS, LOT, "Write off", (IN_LOT,), {"units": 3, **REASON}),
+    "addLot": Task("stock", NO_STOCK, "#/lots", "Add lot", (), {"sku": "{sku}", "lot": "L2"}),
     "blockLot": Task("stock", STOPS, LOT, "Block", (IN_LOT,), REASON),
     "unblockLot": Task("stock", STOPS, LOT, "Unblock", (IN_LOT, BLOCKED), REASON),
     "changeMarks": Task("stock", ASKS, LOT, "Quarantine", (IN_LOT, BLOCKED)),

@@ -50,7 +50,7 @@ class Random(Exporting):
     def import_on_command_line(self, content, has_time):
         run = self.run_import(content, *(("--as-of", "now") if has_time else ("--overwrite",)))
         self.assertEqual(run.returncode, 0 if has_time else 1, run.stderr)
-        return re.findall(r"line (\d+): .*(?:changed since|is retired)", run.stderr)
+        return re.findall(r"line (\d+): .*changed since", run.stderr)
 
     def check(self, kind, importer, seed, has_lots=False):
         for has_time in (False, True):

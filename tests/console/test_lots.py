@@ -545,7 +545,7 @@ class Rules(LotCase):
         user.visit("#/import", "Choose a file")
         user.choose_file("Choose a file", edited)
         user.sees("were read", "dialog")
-        self.is_told("The column “Available” is not read. To change a quantity, edit “On hand”.")
+        self.is_told("the column “Available” is computed and cannot be imported; edit “On hand” instead")
 
     def test_the_end_of_a_recall_is_approved(self):
         user = self.open_dairy(L1=30)

@@ -161,7 +161,16 @@ class Roles(TaskCase):
 
     def test_one_warehouse(self) -> None:
         grants = [Grant(role=role, warehouse=HAMBURG) for role in (Grant.STOCK, Grant.SELL)]
-        everywhere = ("blockLot", "unblockLot", "correctDate", "editItem", "editWarehouse", "editPool", "removePool")
+        everywhere = (
+            "addLot",
+            "blockLot",
+            "unblockLot",
+            "correctDate",
+            "editItem",
+            "editWarehouse",
+            "editPool",
+            "removePool",
+        )
         self.check(self.user("local", *grants), "sell", "record", "stock", omitted=(*everywhere, "receiveTransfer"))
 
     def test_one_prefix(self) -> None:

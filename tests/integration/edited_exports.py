@@ -79,7 +79,7 @@ class Shop:
             ]
             self.run(*(self.draw.choice(commands) if step < steps - 3 else ("stock", "retire", *level)))
 
-    def edit(self, export: Callable[[], str], has_time: bool, stores_retired: bool = False) -> Edit:
+    def edit(self, export: Callable[[], str], has_time: bool) -> Edit:
         """Exports, trades, and edits at most one quantity of each stock level and some policies."""
         exported = self.ledger()
         header, *rows = csv.reader(io.StringIO(export().removeprefix("\ufeff")))
@@ -99,8 +99,7 @@ class Shop:
                 cell = (*level, lot if is_quantity else column)
                 value = self.draw.randint(100, 200) if is_quantity else self.draw.randint(6, 9)
                 row[names.index(column)] = str(value)
-                is_skipped = is_quantity and (*level, "retired") in present and not stores_retired
-                has_moved = present.get(cell) != exported.get(cell) or is_skipped
+                has_moved = present.get(cell) != exported.get(cell)
                 if has_moved and not has_time:
                     listed.add(line)
                 else:

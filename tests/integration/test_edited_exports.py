@@ -31,7 +31,7 @@ class Random(FeedCase):
             with self.subTest(seed=seed):
                 self.endpoints = self.open_cluster(1).endpoints if seed else self.endpoints
                 shop = Shop(self.endpoints, seed, has_lots)
-                edit = shop.edit(lambda shop=shop: shop.run("export", "stock"), has_time, stores_retired=True)
+                edit = shop.edit(lambda shop=shop: shop.run("export", "stock"), has_time)
                 options = ("--as-of", self.moment()) if has_time else ("--overwrite",)
                 for more in (["--dry-run"], [], []):
                     messages = self.load(edit.content, *options, *more, status=REFUSED if edit.listed else DONE)
