@@ -1,6 +1,7 @@
 // A table as a file that spreadsheets open: as `holdfast export` writes it (cluster/files/cell.c), for `holdfast import` reads both.
 
 /** @typedef {string | number | undefined} Value */
+/** A number that is kept as text so that it stays exact. @typedef {{digits: string}} Figure */
 
 // What a spreadsheet runs as a formula, also in the wide forms of East Asian keyboards.
 const formula = /^[=+\-@\uff1d\uff0b\uff0d\uff20]/;
@@ -18,9 +19,12 @@ export function needsGuard(text) {
 
 /**
  * An apostrophe before a text says that it is one, and no formula; an import takes it away. Numbers stay numbers.
- * @param {Value} value
+ * @param {Value | Figure} value
  */
 export function cell(value) {
+  if (typeof value === 'object') {
+    return value.digits;
+  }
   if (typeof value !== 'string') {
     return value === undefined ? '' : String(value);
   }
@@ -28,7 +32,7 @@ export function cell(value) {
   return /[,;"\r\n\t|]/.test(text) || blankAtEnd.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
-/** @param {string[]} heads @param {Value[][]} rows */
+/** @param {string[]} heads @param {(Value | Figure)[][]} rows */
 export function sheet(heads, rows) {
   return [heads, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
 }

@@ -14,9 +14,20 @@ export const notForImportColumn = {
   asShown: [{ head: "not_for_import", value: () => "" }],
 };
 
+/** An amount such as "12000000.00" must not be guarded like an id. @template Row @param {Column<Row>} column @param {Row} row */
+function csvValue({ kind, value }, row) {
+  const content = value(row);
+  const isFigure = kind === "number" && typeof content === "string" && /^-?\d+(\.\d+)?$/.test(content);
+  return isFigure ? { digits: content } : content;
+}
+
 /** Numbers stay numbers, and times are local, so that a spreadsheet can calculate with both. @template Row @param {Column<Row>} column @param {Row} row */
-function shownCell({ kind, value, text = value }, row) {
-  const content = kind === "number" ? value(row) : text(row);
+function shownCell(column, row) {
+  const { kind, value, text = value } = column;
+  if (kind === "number") {
+    return csvValue(column, row);
+  }
+  const content = text(row);
   return kind === "time" && content ? fullTimeText(content) : content;
 }
 
@@ -65,7 +76,7 @@ export function sheetForPrograms(all, rows) {
   const exported = all.filter(({ csv }) => csv !== null);
   const columns = [...exported.filter(({ csvLast }) => !csvLast), ...exported.filter(({ csvLast }) => csvLast)];
   const heads = columns.map(({ csv, head }) => (csv ?? head).toLowerCase().replaceAll(" ", "_"));
-  const cells = rows.map((row) => columns.map(({ value }) => value(row)));
+  const cells = rows.map((row) => columns.map((column) => csvValue(column, row)));
   return csvFile(sheet(heads, cells));
 }
 
