@@ -76,6 +76,7 @@ static bool key_matches_line(const struct limit_options *options, const char *ke
 {
     for (size_t i = 0; i < options->count; i++) {
         const hf_purchase_limit *limit = &options->parsed[i];
+        /* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): parse_limit has set each key */
         if (strcmp(limit->key, key) == 0 && (limit->sku == NULL || has_sku(command, limit->sku))) {
             return true;
         }
