@@ -8,6 +8,8 @@
  *             with shipped, received, lost i64. A line's quantity may be 0.
  *   format 3  Format 2, then condition u8 and each line's departure (stock_parts.h).
  *   format 4  Format 3, then the list of lots of each line. At least one list is not empty.
+ *   format 5  The earlier deliveries (length u16, then for each: warehouse u32, purge i64), then a
+ *             closed transfer in format 2, 3 or 4, which begins with its own format byte.
  *
  *   arrivals  quantity i64
  */
@@ -18,9 +20,10 @@
 #include "record_parts.h"
 #include "stock_parts.h"
 
-#define PROGRESS_FORMAT  2
-#define DEPARTURE_FORMAT 3
-#define LOTS_FORMAT      4
+#define PROGRESS_FORMAT   2
+#define DEPARTURE_FORMAT  3
+#define LOTS_FORMAT       4
+#define DELIVERIES_FORMAT 5
 
 void transfer_lines_free(struct transfer_lines *lines)
 {
@@ -46,9 +49,29 @@ static uint8_t format_of(const struct transfer_record *transfer)
     return transfer->has_progress ? PROGRESS_FORMAT : RECORD_FORMAT;
 }
 
+void earlier_delivery_write(struct buffer *out, struct earlier_delivery delivery)
+{
+    write_u32(out, delivery.warehouse);
+    write_i64(out, delivery.purge_ms);
+}
+
+bool earlier_delivery_next(struct reader *in, struct earlier_delivery *delivery)
+{
+    if (in->failed || reader_left(in) == 0) {
+        return false;
+    }
+    delivery->warehouse = read_u32(in);
+    delivery->purge_ms = read_time(in);
+    return !in->failed;
+}
+
 void transfer_record_encode(struct buffer *out, const struct transfer_record *transfer)
 {
     uint8_t format = format_of(transfer);
+    if (transfer->earlier_deliveries.len != 0) {
+        write_u8(out, DELIVERIES_FORMAT);
+        write_bytes16(out, transfer->earlier_deliveries);
+    }
     write_u8(out, format);
     write_u32(out, transfer->to_warehouse);
     write_u8(out, transfer->from_outside);
@@ -92,14 +115,31 @@ static void read_departures(struct reader *in, struct transfer_record *transfer,
     }
 }
 
+static struct bytes read_earlier_deliveries(struct reader *in)
+{
+    const struct bytes list = read_bytes16(in);
+    struct reader items = reader_of(list);
+    struct earlier_delivery delivery;
+    while (earlier_delivery_next(&items, &delivery)) {
+        items.failed = delivery.warehouse == 0;
+    }
+    in->failed =
+        in->failed || items.failed || list.len == 0 || list.len > EARLIER_DELIVERIES_MAX_BYTES;
+    return list;
+}
+
 bool transfer_record_decode(struct bytes value, struct transfer_record *transfer,
                             struct transfer_lines *line_buffer, struct error *error)
 {
     struct reader in = reader_of(value);
     *transfer = (struct transfer_record){0};
-    uint8_t format = read_format_up_to(&in, "transfer", LOTS_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "transfer", DELIVERIES_FORMAT, error);
     if (format == 0) {
         return false;
+    }
+    if (format == DELIVERIES_FORMAT) {
+        transfer->earlier_deliveries = read_earlier_deliveries(&in);
+        format = read_enum(&in, PROGRESS_FORMAT, LOTS_FORMAT);
     }
     transfer->has_progress = format >= PROGRESS_FORMAT;
     transfer->to_warehouse = read_u32(&in);

@@ -134,6 +134,9 @@ static void add_pending(struct model *model, const struct ledger_command *comman
                         uint32_t warehouse, int64_t change)
 {
     const struct stock_record now = state_record(model, sku, warehouse);
+    bool revives = command->reactivate && (state_stock(model, sku, warehouse) != nullptr
+                                               ? now.retired
+                                               : state_is_retired_everywhere(model, sku));
     *array_add(&model->adjustments) = (struct adjustment){
         .number = ++model->last_adjustment,
         .record = {.is_set = command->kind == LEDGER_SET_STOCK,
@@ -151,8 +154,8 @@ static void add_pending(struct model *model, const struct ledger_command *comman
                    .remark = state_text(model, command->remark),
                    .trace_id = state_text(model, command->trace_id),
                    .command = kept_command(model, command),
-                   .keeps_retirement = model_version(model) >= 8 &&
-                                       command->kind == LEDGER_SET_STOCK && !command->reactivate},
+                   .keeps_retirement =
+                       model_version(model) >= 8 && command->kind == LEDGER_SET_STOCK && !revives},
     };
     if (model_version(model) >= 4) {
         struct adjustment_record *record = find(model, model->last_adjustment);
@@ -305,6 +308,10 @@ static bool undoes_retirement(struct model *model, uint64_t number,
                               const struct adjustment_record *record, bool wants_sale)
 {
     const struct request_record *reply = &request_of(model, number, record->request_id)->reply;
+    if (state_stock(model, record->sku, record->warehouse) == nullptr) {
+        return wants_sale && record->keeps_retirement &&
+               state_is_retired_everywhere(model, record->sku);
+    }
     return model_version(model) >= 7 && wants_sale &&
            state_record(model, record->sku, record->warehouse).retired &&
            !(reply->has_stock && reply->stock.retired);

@@ -504,6 +504,7 @@ static bool compare_shipment(const struct shipment *shipment, struct ledger *led
         !same_signed("closed_ms", a->closed_ms, b.closed_ms, error) ||
         !same_signed("expected_ms", a->expected_ms, b.expected_ms, error) ||
         !same_signed("condition", a->condition, b.condition, error) ||
+        !same_bytes("earlier_deliveries", a->earlier_deliveries, b.earlier_deliveries, error) ||
         !same_bytes("actor", a->actor, b.actor, error) ||
         !same_bytes("reason", a->reason, b.reason, error)) {
         return false;

@@ -458,11 +458,15 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
         }
     }
     lots_limit_list(model, line, chosen);
+    bool is_checked = command->kind != LEDGER_CANCEL && command->kind != LEDGER_CANCEL_TRANSFER &&
+                      !command->discard;
+    if (is_checked) {
+        lots_check_arriving_names(model, LEVEL_OF(booking), chosen);
+    }
     if (needs_names) {
         lots_refuse(model, line, LEDGER_LOT_REQUIRED);
     }
-    if (command->kind != LEDGER_CANCEL && command->kind != LEDGER_CANCEL_TRANSFER &&
-        !command->discard) {
+    if (is_checked) {
         require_names(model, booking, booking->by.on_hand - lots_quantity(chosen));
     }
     return as_changes(model, &booking->by, chosen);

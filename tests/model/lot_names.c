@@ -158,6 +158,21 @@ static bool resembles_recalled(const struct model *model, struct bytes sku, stru
     return false;
 }
 
+void lots_check_arriving_names(struct model *model, struct level level, struct bytes arriving)
+{
+    struct lot_units item;
+    FOR_EACH_LOT (item, model_version(model) >= 8 ? arriving : NO_LOTS) {
+        for (uint32_t i = 0; i < model->lots.count; i++) {
+            const struct known_lot *lot = &model->lots.items[i];
+            if (item.quantity > 0 && lot->record.is_provisional != 0 &&
+                !lot_is_recalled(&lot->record) && bytes_equal(lot->sku, level.sku) &&
+                bytes_equal(lot->id, item.lot) && resembles_recalled(model, level.sku, item.lot)) {
+                lots_refuse(model, level, LEDGER_LOT_CONFLICT);
+            }
+        }
+    }
+}
+
 void lots_introduce(struct model *model, const struct ledger_command *command, struct shelf *shelf,
                     const struct lot_units *named)
 {
@@ -167,8 +182,8 @@ void lots_introduce(struct model *model, const struct ledger_command *command, s
                        (command->kind == LEDGER_ADJUST_STOCK && command->quantity > 0);
     bool is_first_receipt = finds_units && lot->record.is_provisional != 0;
     bool is_forced_return = command->kind == LEDGER_RETURN_ORDER && command->force;
-    bool may_get_date = lot->record.is_provisional != 0 ||
-                        (model_version(model) >= 6 && finds_units && lot->record.expires == 0);
+    bool may_get_date = lot->record.expires == 0 && (lot->record.is_provisional != 0 ||
+                                                     (model_version(model) >= 6 && finds_units));
     if (model_version(model) >= 6 &&
         (lot->exists ? is_first_receipt : finds_units || is_forced_return) &&
         (is_mistyped(model, shelf->level.sku, lot->id) ||
@@ -176,16 +191,18 @@ void lots_introduce(struct model *model, const struct ledger_command *command, s
           resembles_recalled(model, shelf->level.sku, lot->id)))) {
         lots_refuse(model, shelf->level, LEDGER_LOT_CONFLICT);
     }
-    if (lot->exists && !is_first_receipt &&
-        (named->expires == 0 || named->expires == lot->record.expires)) {
+    bool has_date = lot->exists && (named->expires == 0 || named->expires == lot->record.expires);
+    if (has_date && !is_first_receipt) {
         return;
     }
-    if (lot->exists ? !may_get_date : !finds_units && !command->force) {
+    if (lot->exists ? !has_date && !may_get_date : !finds_units && !command->force) {
         lots_refuse(model, shelf->level, lot->exists ? LEDGER_LOT_CONFLICT : LEDGER_LOT_NOT_FOUND);
         return;
     }
-    lots_set_date(&lot->record, named->expires, named->expires_ms);
-    lot->record.is_provisional = !finds_units && named->expires == 0;
+    if (lot->record.expires == 0) {
+        lots_set_date(&lot->record, named->expires, named->expires_ms);
+    }
+    lot->record.is_provisional = !finds_units && (named->expires == 0 || model_version(model) >= 8);
     lots_set_record(model, shelf, lot->id, lot->record);
 }
 

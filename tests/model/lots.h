@@ -142,6 +142,8 @@ struct bytes lots_named_for(struct model *model, struct level line);
 /* Creates or dates the lot if the command may do so, and otherwise checks it. */
 void lots_introduce(struct model *model, const struct ledger_command *command, struct shelf *shelf,
                     const struct lot_units *named);
+/* Refuses units that arrive in a provisional lot that resembles a recalled one. */
+void lots_check_arriving_names(struct model *model, struct level level, struct bytes arriving);
 /* Returns the named lots of a line, with their quantities. The units move in `level`. */
 struct bytes lots_take_named(struct model *model, const struct ledger_command *command,
                              struct level line, struct level level, int64_t units);

@@ -167,10 +167,15 @@ static void sell_now(struct model *model, const struct ledger_command *command)
         confirmed[i] = confirm_sold_late(model, &model->wants.items[i]);
     }
     const struct bytes pins = lots_replaced_pins(model, command);
+    const struct order_record *cart = state_order_now(state_order(model, command->replaces));
+    bool inherits = model_version(model) >= 8 && cart != nullptr && cart->state == ORDER_ACTIVE;
+    int64_t confirmed_ms = inherits ? cart->confirmed_ms : 0;
     places_take(model, command, true);
     struct order_version *version =
         state_change_order(model, command->order_id, model->wants.count);
     struct order_record *order = &version->record;
+    order->confirmed_ms = confirmed_ms;
+    order->expires_ms = confirmed_ms != 0 ? ORDER_NEVER_EXPIRES_MS : 0;
     order->terms = model->terms;
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];

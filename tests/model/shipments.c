@@ -202,6 +202,35 @@ static void forget_progress(struct shipment *shipment)
     shipment->lines.count = kept;
 }
 
+static bool is_received_delivery(const struct shipment *shipment)
+{
+    int64_t receipts = 0;
+    for (uint32_t i = 0; i < shipment->lines.count; i++) {
+        receipts += shipment->lines.items[i].received != 0;
+    }
+    return receipts != 0 && shipment->record.from_outside;
+}
+
+/* The newest 1,000 received deliveries with the id are remembered until their own purge times. */
+static void remember_deliveries(struct model *model, struct shipment *shipment,
+                                const struct shipment *replaced)
+{
+    uint32_t own = is_received_delivery(shipment) ? shipment->record.to_warehouse : 0;
+    struct reader older = reader_of(replaced->record.earlier_deliveries);
+    struct earlier_delivery delivery = {replaced->record.to_warehouse, replaced->record.purge_ms};
+    struct buffer list = {0};
+    uint32_t count = 0;
+    for (bool has_next = is_received_delivery(replaced) || earlier_delivery_next(&older, &delivery);
+         has_next; has_next = earlier_delivery_next(&older, &delivery)) {
+        if (delivery.warehouse != own && model->retention_ms < delivery.purge_ms &&
+            count++ < 1000) {
+            earlier_delivery_write(&list, delivery);
+        }
+    }
+    shipment->record.earlier_deliveries = state_text(model, buffer_bytes(&list));
+    buffer_free(&list);
+}
+
 static void close_if_over(struct model *model, struct shipment *shipment)
 {
     if (model_version(model) < 4) {
@@ -222,6 +251,9 @@ static void close_if_over(struct model *model, struct shipment *shipment)
         }
     }
     if (replaced != NULL) {
+        if (model_version(model) >= 8) {
+            remember_deliveries(model, shipment, replaced);
+        }
         forget(model, replaced);
     }
 }
@@ -351,13 +383,14 @@ static bool was_delivered(struct model *model, const struct ledger_command *comm
         closed == nullptr) {
         return false;
     }
-    int64_t receipts = 0;
-    for (uint32_t i = 0; i < closed->lines.count; i++) {
-        receipts += closed->lines.items[i].received != 0;
+    uint32_t to = ledger_warehouse(command->to_warehouse);
+    bool was_received = is_received_delivery(closed) && closed->record.to_warehouse == to;
+    struct reader older = reader_of(closed->record.earlier_deliveries);
+    for (struct earlier_delivery delivery; earlier_delivery_next(&older, &delivery);) {
+        was_received |= delivery.warehouse == to && model->retention_ms < delivery.purge_ms;
     }
     model->worked_lines += closed->lines.count;
-    return receipts != 0 && closed->record.from_outside &&
-           closed->record.to_warehouse == ledger_warehouse(command->to_warehouse);
+    return was_received;
 }
 
 void shipments_judge(struct model *model, const struct ledger_command *command,

@@ -15,6 +15,7 @@
 #include "commands/guard.h"
 #include "commands/lots/lot_guesses.h"
 #include "commands/lots/lot_movements.h"
+#include "commands/lots/lot_spelling.h"
 #include "commands/lots/lot_unblocking.h"
 #include "commands/stock/limits.h"
 #include "numbers.h"
@@ -245,6 +246,27 @@ static int64_t carry_lots(struct receiving *receiving, const struct posting *pos
     return unnamed;
 }
 
+/* The two cancellations have no way to name lots, and discarded units enter none. */
+static bool must_identify_lots(const struct ledger_command *command)
+{
+    return command->kind != LEDGER_CANCEL && command->kind != LEDGER_CANCEL_TRANSFER &&
+           !command->discard;
+}
+
+/* A forced departure is recorded under any name, so check that name when its units arrive. */
+static void check_provisional_lots(struct receiving *receiving, struct stock_key level)
+{
+    for (const struct level_lot *lot = receiving->lots->first; lot != nullptr; lot = lot->next) {
+        if (lot->record.is_provisional == 0) {
+            continue;
+        }
+        const struct lot_units *item = lot_list_find(&receiving->arriving, lot->balance.lot);
+        if (item != nullptr && item->quantity > 0) {
+            ledger_check_recalled_spelling(receiving->ledger, level, lot);
+        }
+    }
+}
+
 void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
                                  struct units_away away)
 {
@@ -280,6 +302,9 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
             item->marked = quantities_have_marks(posting->change) ? item->quantity : 0;
         }
         ledger_check_lot_list(ledger, source, &receiving.arriving);
+        if (must_identify_lots(command)) {
+            check_provisional_lots(&receiving, posting->stock->key);
+        }
         posting->lots = lot_list_encode(ledger, &receiving.arriving);
     }
     if (away.has_unlisted_lots && unnamed > 0 && !command->discard &&
@@ -296,10 +321,7 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         ledger_has(ledger, FEATURE_SAFE_LOTS)) {
         ledger_note_lots(ledger, LOT_NOTE_UNASSIGNED);
     }
-    /* The two cancellations have no way to name lots. */
-    bool is_cancellation =
-        command->kind == LEDGER_CANCEL || command->kind == LEDGER_CANCEL_TRANSFER;
-    if (unassigned > 0 && !is_cancellation && !command->discard) {
+    if (unassigned > 0 && must_identify_lots(command)) {
         ledger_check_lots_optional(ledger, command, posting->stock);
     }
 }

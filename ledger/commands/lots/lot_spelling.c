@@ -142,19 +142,35 @@ bool ledger_find_recalled_spelling(struct ledger *ledger, struct bytes sku, stru
                                                   .is_for_recalls = true});
 }
 
-static void check_recalled_spelling(struct ledger *ledger, struct stock_key level, struct bytes lot)
+static bool escapes_recall(struct ledger *ledger, struct bytes sku, const struct level_lot *lot,
+                           struct lot_name *recalled)
+{
+    return !lot_is_recalled(&lot->record) &&
+           ledger_find_recalled_spelling(ledger, sku, lot->balance.lot, recalled);
+}
+
+void ledger_foresee_recalled_spelling(struct ledger *ledger, struct bytes sku,
+                                      const struct level_lot *lot)
 {
     struct lot_name recalled;
+    if (ledger_precedes(ledger, FEATURE_RECALLED_SPELLINGS) &&
+        escapes_recall(ledger, sku, lot, &recalled)) {
+        ledger_note_upcoming(ledger, UPCOMING_LOT);
+    }
+}
+
+void ledger_check_recalled_spelling(struct ledger *ledger, struct stock_key level,
+                                    const struct level_lot *lot)
+{
+    struct lot_name recalled;
+    ledger_foresee_recalled_spelling(ledger, level.sku, lot);
     if (ledger_has(ledger, FEATURE_RECALLED_SPELLINGS) &&
-        ledger_find_recalled_spelling(ledger, level.sku, lot, &recalled)) {
+        escapes_recall(ledger, level.sku, lot, &recalled)) {
         ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
                       "the new " LOT_FORMAT
                       " resembles the recalled lot \"%.*s\", but its units would go on sale; use "
                       "that name, or if it is another lot, create it with: holdfast lot put",
-                      LOT_ARGUMENTS(level.sku, lot), (int)recalled.len, recalled.text);
-    } else if (ledger_precedes(ledger, FEATURE_RECALLED_SPELLINGS) &&
-               ledger_find_recalled_spelling(ledger, level.sku, lot, &recalled)) {
-        ledger_note_upcoming(ledger, UPCOMING_LOT);
+                      LOT_ARGUMENTS(level.sku, lot->balance.lot), (int)recalled.len, recalled.text);
     }
 }
 
@@ -173,8 +189,8 @@ void ledger_check_lot_spelling(struct ledger *ledger, struct stock_key level,
                       " differs from lot \"%.*s\" only in case, leading zeros or spaces; use that "
                       "name, or if it is another lot, create it with: holdfast lot put",
                       LOT_ARGUMENTS(level.sku, name), (int)similar.len, similar.text);
-    } else if (!lot_is_recalled(&lot->record)) {
-        check_recalled_spelling(ledger, level, name);
+    } else {
+        ledger_check_recalled_spelling(ledger, level, lot);
     }
 }
 

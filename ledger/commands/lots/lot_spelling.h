@@ -30,6 +30,13 @@ bool ledger_find_similar_lot(struct ledger *ledger, struct bytes sku, struct byt
  */
 bool ledger_find_recalled_spelling(struct ledger *ledger, struct bytes sku, struct bytes lot,
                                    struct lot_name *recalled);
+/* Refuses the command if a new or provisional lot resembles a recalled one, and is not recalled
+ * itself. */
+void ledger_check_recalled_spelling(struct ledger *ledger, struct stock_key level,
+                                    const struct level_lot *lot);
+/* At ledger version 7, reports UPCOMING_LOT if that check would fail at version 8. */
+void ledger_foresee_recalled_spelling(struct ledger *ledger, struct bytes sku,
+                                      const struct level_lot *lot);
 /* Refuses the command if the name of a new or provisional lot is padded, or similar to another. */
 void ledger_check_lot_spelling(struct ledger *ledger, struct stock_key level,
                                const struct level_lot *lot);

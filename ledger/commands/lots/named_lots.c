@@ -93,6 +93,21 @@ static bool introduces_lots(const struct ledger_command *command)
            (command->kind == LEDGER_ADJUST_STOCK && command->quantity > 0);
 }
 
+/* Returns whether a lot that the command has created or dated is provisional, which means that no
+ * receipt, observation or PutLot has named it. Before ledger version 8, a date ended that too. */
+static bool stays_provisional(struct ledger *ledger, const struct ledger_command *command,
+                              struct bytes sku, const struct level_lot *lot)
+{
+    if (introduces_lots(command)) {
+        return false;
+    }
+    if (lot->record.expires == 0 || ledger_has(ledger, FEATURE_RECALLED_SPELLINGS)) {
+        return true;
+    }
+    ledger_foresee_recalled_spelling(ledger, sku, lot);
+    return false;
+}
+
 struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_command *command,
                                      struct level_lots *lots, const struct lot_units *named)
 {
@@ -116,11 +131,10 @@ struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_
                       "; check its name, or create it with: holdfast lot put",
                       LOT_ARGUMENTS(level.sku, named->lot));
     } else if (is_new || gets_first_date ||
-               (record->is_provisional != 0 && (named->expires != 0 || introduces_lots(command)))) {
-        /* A lot is provisional if a forced command created it, without a date, before its receipt
-         * was reported. A later command may still supply the date. */
+               (record->is_provisional != 0 && record->expires == 0 &&
+                (named->expires != 0 || introduces_lots(command)))) {
         level_lots_set_date(lots, lot, named);
-        record->is_provisional = named->expires == 0 && !introduces_lots(command);
+        record->is_provisional = stays_provisional(ledger, command, level.sku, lot);
     } else if (named->expires != 0 && named->expires != record->expires) {
         ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
                       LOT_FORMAT
@@ -128,6 +142,9 @@ struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_
                       LOT_ARGUMENTS(level.sku, named->lot),
                       record->expires != 0 ? "the expiry date " : "no expiry date",
                       lot_date_format(record->expires, date));
+    } else if (record->is_provisional != 0 && introduces_lots(command)) {
+        record->is_provisional = 0; /* it keeps its date */
+        lot->is_record_changed = true;
     }
     return lot;
 }

@@ -135,6 +135,22 @@ static enum ledger_verdict check(struct order_context *sale, struct order_reques
     return ledger_lines_verdict(ledger, sale->lines, sale->result);
 }
 
+/* A sale that replaces a confirmed order records its shipment, so Cancel must not restock it. */
+static void inherit_confirmation(const struct order_context *sale)
+{
+    int64_t confirmed_ms = ledger_confirmation_ms(sale);
+    if (confirmed_ms == 0) {
+        return;
+    }
+    if (ledger_has(sale->ledger, FEATURE_CANCEL_KEEPS_SALES)) {
+        sale->order->record.confirmed_ms = confirmed_ms;
+        sale->order->record.expires_ms = ORDER_NEVER_EXPIRES_MS;
+    } else if (ledger_precedes(sale->ledger, FEATURE_CANCEL_KEEPS_SALES)) {
+        /* The sale does not store what it replaced, so its Cancel cannot be reported. */
+        ledger_note_upcoming(sale->ledger, UPCOMING_CANCEL);
+    }
+}
+
 static void apply(struct order_context *sale, struct order_request request)
 {
     struct ledger *ledger = sale->ledger;
@@ -150,7 +166,11 @@ static void apply(struct order_context *sale, struct order_request request)
         .actor = sale->command->actor,
         .reason = sale->command->reason,
     };
-    struct order_slot *pins = sale->replaced != NULL ? ledger_copy_replaced_pins(sale) : NULL;
+    struct order_slot *pins = nullptr;
+    if (sale->replaced != nullptr) {
+        inherit_confirmation(sale);
+        pins = ledger_copy_replaced_pins(sale);
+    }
     ledger_release_replaced(sale, true);
     ledger_merge_lines(sale);
     assert(order->record.line_count == sale->lines->count);

@@ -20,6 +20,7 @@
 #include "commands/command.h"
 #include "commands/shared_ids.h"
 #include "commands/stock/imports.h"
+#include "commands/stock/retirement.h"
 #include "records/store_access.h"
 
 enum { LIFE_DAYS = LEDGER_APPROVAL_TIMEOUT_MS / SETTING_DAY_MS };
@@ -456,8 +457,8 @@ static struct adjustment_record record_of(struct ledger *ledger,
         record.command = encode_command(ledger, command);
         record.orders_until_ms = command->orders_until_ms;
     }
-    record.keeps_retirement =
-        record.is_set && !command->reactivate && ledger_has(ledger, FEATURE_EXPLICIT_REACTIVATION);
+    record.keeps_retirement = record.is_set && ledger_has(ledger, FEATURE_EXPLICIT_REACTIVATION) &&
+                              !ledger_ends_retirement(ledger, command, level);
     return record;
 }
 

@@ -66,6 +66,9 @@ static void restore_reactivation(struct approval *approval, const struct stock_s
 /* The requester cannot have meant to end a retirement that came later. */
 static bool undoes_later_retirement(const struct approval *approval, const struct stock_slot *level)
 {
+    if (approval->slot->record.keeps_retirement) {
+        return ledger_ends_retirement(approval->ledger, &approval->requested, level);
+    }
     return ledger_has(approval->ledger, FEATURE_INHERITED_RETIREMENT) && level->record.retired &&
            ledger_asks_reactivation(approval->ledger, &approval->requested) &&
            !ledger_was_retired_at_request(approval->ledger, approval->slot);
@@ -84,8 +87,8 @@ static enum ledger_verdict check_set(struct approval *approval)
     restore_reactivation(approval, level);
     if (undoes_later_retirement(approval, level)) {
         approval->result->message =
-            "the stock level was retired after this adjustment was requested; reject it, and "
-            "request it again if the stock level should be on sale";
+            "the stock level or its SKU was retired after this adjustment was requested; reject "
+            "it, and request it again if the stock level should be on sale";
         return LEDGER_COUNT_STALE;
     }
     observation->time_ms = adjustment_time_ms(record);

@@ -50,6 +50,15 @@ bool ledger_is_retired_everywhere(struct ledger *ledger, struct bytes sku)
     return are_all_retired(search);
 }
 
+bool ledger_ends_retirement(struct ledger *ledger, const struct ledger_command *set,
+                            const struct stock_slot *level)
+{
+    if (level->found) {
+        return level->record.retired && ledger_asks_reactivation(ledger, set);
+    }
+    return set->reactivate && ledger_is_retired_everywhere(ledger, level->key.sku);
+}
+
 bool ledger_starts_retired(struct ledger *ledger, struct bytes sku,
                            const struct ledger_command *command)
 {

@@ -19,6 +19,11 @@ static inline bool ledger_asks_reactivation(const struct ledger *ledger,
                                                              : !ledger_is_feed_row(set);
 }
 
+/* Returns whether the SetStock ends a retirement: that of its stock level or, if it creates one,
+ * that of the SKU. */
+bool ledger_ends_retirement(struct ledger *ledger, const struct ledger_command *set,
+                            const struct stock_slot *level);
+
 /* Returns whether the stock level of `sku` that the command is about to create must be retired.
  * `command` is NULL for a change that the ledger makes by itself. */
 bool ledger_starts_retired(struct ledger *ledger, struct bytes sku,

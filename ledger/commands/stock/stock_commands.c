@@ -248,24 +248,13 @@ static void explain_observation(const struct stock_command *set)
     }
 }
 
-/* Returns whether the SetStock ends a retirement: that of its stock level or, if it creates one,
- * that of the SKU. */
-static bool ends_retirement(const struct stock_command *set)
-{
-    const struct stock_slot *level = set->posting.stock;
-    if (level->found) {
-        return level->record.retired && ledger_asks_reactivation(set->ledger, set->command);
-    }
-    return set->command->reactivate && ledger_is_retired_everywhere(set->ledger, level->key.sku);
-}
-
 static void apply_set(struct stock_command *set)
 {
     struct ledger *ledger = set->ledger;
     struct stock_slot *stock = set->posting.stock;
     const struct observation *observation = &set->observation;
     assert(!exceeds_adjustment_limit(set) && !has_version_mismatch(set));
-    bool revives = ends_retirement(set);
+    bool revives = ledger_ends_retirement(ledger, set->command, stock);
     if (observation->import != 0) {
         ledger_note_imported_stock(ledger, set->command, stock, observation, revives,
                                    set->imported);
@@ -315,7 +304,7 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
         ledger_observe_cutoff(ledger, level, set.observation.time_ms + 1);
     }
     if (ledger_precedes(ledger, FEATURE_EXPLICIT_REACTIVATION) && approved == nullptr &&
-        ends_retirement(&set)) {
+        ledger_ends_retirement(ledger, command, level)) {
         ledger_note_upcoming(ledger, UPCOMING_REACTIVATION);
     }
     result->verdict = is_undone ? LEDGER_IMPORT_UNDONE : check_set(&set, approved);

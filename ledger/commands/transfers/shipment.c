@@ -6,10 +6,7 @@
  * warehouse. Cancelling returns the units that are still in transit to their source, or writes them
  * off as lost.
  *
- * From ledger version 4 on, a closed transfer is kept under a separate key for as long as closed
- * orders are kept (the setting order_retention). The transfer's id can be reused immediately, and
- * the next transfer that closes with that id replaces the record. Only a supplier's delivery needs
- * `reuse_id` for that, because it would create its units twice. History rows carry the transfer id.
+ * closed_transfer.c keeps closed transfers. History rows carry the transfer id.
  */
 #include <assert.h>
 
@@ -20,6 +17,7 @@
 #include "commands/lots/lot_list.h"
 #include "commands/stock/arrival.h"
 #include "commands/stock/retirement.h"
+#include "commands/transfers/closed_transfer.h"
 #include "commands/transfers/transfer.h"
 #include "records/store_access.h"
 
@@ -58,37 +56,6 @@ static struct transfer_slot *load_transfer(struct ledger *ledger, struct bytes i
     return transfer;
 }
 
-/* Returns false if no closed transfer has the id. The record is valid until the next store read. */
-static bool read_closed_transfer(struct ledger *ledger, struct bytes id,
-                                 struct transfer_record *transfer)
-{
-    struct ledger_key key;
-    struct bytes value;
-    ledger_key_of(&key, LEDGER_KIND_CLOSED_TRANSFER, id);
-    return ledger_get(ledger, &key, &value) &&
-           transfer_record_decode(value, transfer, &ledger->decoded_transfer_lines, &ledger->error);
-}
-
-/* Stores a closed transfer, replacing any earlier one with the same id. */
-static void store_closed_transfer(struct ledger *ledger, struct bytes id,
-                                  struct transfer_record *transfer)
-{
-    struct transfer_record previous_transfer;
-    struct ledger_key key;
-    struct ledger_key purge;
-    ledger_key_of(&key, LEDGER_KIND_CLOSED_TRANSFER, id);
-    if (read_closed_transfer(ledger, id, &previous_transfer)) {
-        ledger_key_purge(&purge, previous_transfer.purge_ms, LEDGER_KIND_CLOSED_TRANSFER, id);
-        ledger_remove_row(ledger, &purge);
-    }
-    transfer->closed_ms = ledger_now_ms(ledger);
-    transfer->purge_ms = ledger_retention_now_ms(ledger) + ledger->state.settings.order_retention;
-    struct buffer *encoded = ledger_encode_buffer(ledger);
-    stored_transfer_encode(&ledger->times, encoded, transfer);
-    ledger_overwrite(ledger, &key, buffer_bytes(encoded));
-    ledger_schedule_purge(ledger, LEDGER_KIND_CLOSED_TRANSFER, id, transfer->purge_ms);
-}
-
 /* Saves the transfer, or closes it if no units remain in transit. Before ledger version 4
  * (has_progress is false), finished lines are dropped, and a closed transfer is not kept. */
 static void save_transfer(struct ledger *ledger, struct bytes id, struct transfer_slot *transfer)
@@ -119,7 +86,7 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
     ledger_remove(ledger, &key, transfer->hash);
     transfer->found = false;
     if (record->has_progress) {
-        store_closed_transfer(ledger, id, record);
+        ledger_store_closed_transfer(ledger, id, record);
     }
 }
 
@@ -215,25 +182,6 @@ static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t
 
 /* ---- ShipTransfer ---- */
 
-/* Returns whether the command announces a supplier's delivery that its warehouse has received. */
-static bool repeats_delivery(struct ledger *ledger, const struct ledger_command *command)
-{
-    struct transfer_record closed;
-    if (!command->from_outside || command->reuse_id ||
-        !read_closed_transfer(ledger, command->transfer_id, &closed)) {
-        return false;
-    }
-    if (ledger_has(ledger, FEATURE_UNIQUE_DELIVERIES)) {
-        ledger_touch(ledger, closed.line_count);
-    }
-    bool has_received = false;
-    for (uint32_t i = 0; i < closed.line_count; i++) {
-        has_received = has_received || closed.lines[i].received > 0;
-    }
-    return has_received && closed.from_outside &&
-           closed.to_warehouse == ledger_warehouse(command->to_warehouse);
-}
-
 static enum ledger_verdict check_ship(struct shipment *shipment)
 {
     struct ledger *ledger = shipment->ledger;
@@ -242,14 +190,14 @@ static enum ledger_verdict check_ship(struct shipment *shipment)
         return LEDGER_ALREADY_EXISTS;
     }
     if (ledger_has(ledger, FEATURE_UNIQUE_DELIVERIES) &&
-        repeats_delivery(ledger, shipment->command)) {
+        ledger_repeats_delivery(ledger, shipment->command)) {
         shipment->result->message =
             "the warehouse has already received a delivery with this id; if this is a further "
             "installment, send it with reuse_id and a new request id";
         return LEDGER_ALREADY_EXISTS;
     }
     if (ledger_precedes(ledger, FEATURE_UNIQUE_DELIVERIES) &&
-        repeats_delivery(ledger, shipment->command)) {
+        ledger_repeats_delivery(ledger, shipment->command)) {
         ledger_note_upcoming(ledger, UPCOMING_DELIVERY);
     }
     return ledger_check_departure(ledger, shipment->command, shipment->lines, shipment->result);

@@ -42,7 +42,7 @@ struct lot_record {
     /* Still older recalls are not stored. This is when the last of them ended, or 0. */
     int64_t forgotten_until_ms;
     /* 1 if a forced command created the lot before its receipt was reported. That receipt may
-     * still supply the date. */
+     * still supply a missing date. Before ledger version 8, only an undated lot is provisional. */
     int64_t is_provisional;
 };
 

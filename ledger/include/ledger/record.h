@@ -31,6 +31,7 @@
 #include <inttypes.h>
 
 #include "base/bytes.h"
+#include "base/codec.h"
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/limits.h"
@@ -840,6 +841,20 @@ struct transfer_line {
     struct bytes lots; /* the lots that were shipped (lot.h) */
 };
 
+/* A supplier's delivery that was received, and whose record a transfer with the same id replaced.
+ */
+struct earlier_delivery {
+    uint32_t warehouse;
+    int64_t purge_ms; /* of the replaced record */
+};
+
+constexpr size_t EARLIER_DELIVERY_BYTES = 12;
+constexpr size_t EARLIER_DELIVERIES_MAX_BYTES = 1000 * EARLIER_DELIVERY_BYTES;
+
+void earlier_delivery_write(struct buffer *out, struct earlier_delivery delivery);
+/* Returns false at the end of the list. */
+bool earlier_delivery_next(struct reader *in, struct earlier_delivery *delivery);
+
 /* A transfer that is in transit or closed. Before ledger version 4, the record has only the units
  * in transit, and is removed when the transfer closes. */
 struct transfer_record {
@@ -855,6 +870,9 @@ struct transfer_record {
     struct bytes reason;
     const struct transfer_line *lines; /* sorted by SKU, then warehouse */
     uint32_t line_count;
+    /* For a closed transfer, from ledger version 8 on: a list of struct earlier_delivery, newest
+     * first, with at most one for each warehouse. */
+    struct bytes earlier_deliveries;
 };
 
 /* A pending adjustment: a command that awaits approval. If the command exceeds a limit in several
@@ -888,8 +906,9 @@ struct adjustment_record {
      * SetStock and AdjustStock could wait, and the members above describe them fully. */
     struct bytes command;
     int64_t orders_until_ms; /* copied from the command, so that a time rewind corrects it */
-    /* True for a SetStock without `reactivate` that was requested at ledger version 8 or later. An
-     * earlier one has the same command, but reactivates. */
+    /* True for a SetStock that was requested at ledger version 8 or later, and would have ended no
+     * retirement then. Its approval must end none either. An earlier SetStock reactivates without
+     * the flag `reactivate`. */
     bool keeps_retirement;
 };
 

@@ -169,7 +169,8 @@ enum ledger_feature {
      * wrote no row. */
     FEATURE_SIGNED_HISTORY = 7,
 
-    /* Cancel restocked the shipped units of a confirmed order that a Deduct had closed. */
+    /* Cancel restocked the shipped units of a confirmed order that a Deduct had closed, or that
+     * a DeductNow had replaced. */
     FEATURE_CANCEL_KEEPS_SALES = 8,
     /* Every SetStock but a feed row reactivated a retired stock level. If a SKU was retired
      * everywhere, only a return or an internal transfer created a retired stock level
@@ -177,7 +178,8 @@ enum ledger_feature {
     FEATURE_EXPLICIT_REACTIVATION = LEDGER_VERSION_OVERRIDES,
     /* A supplier's delivery could reuse the id of one that had been received. */
     FEATURE_UNIQUE_DELIVERIES = LEDGER_VERSION_OVERRIDES,
-    /* A new lot could differ from a recalled one only in separators. */
+    /* A new lot could differ from a recalled one only in separators. Units could arrive in any
+     * provisional lot, and a date ended that state. */
     FEATURE_RECALLED_SPELLINGS = 8,
     /* History rows lacked the times and origins that reports need:
      * - An undo did not store the time of the observation that it withdrew.

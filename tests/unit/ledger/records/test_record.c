@@ -377,7 +377,7 @@ static void records_of_version_5_refuse_damage(void **state)
                                                              .condition = LEDGER_DAMAGED,
                                                              .lines = &shipped,
                                                              .line_count = 1});
-    check_every_damage(&value, 4, take_transfer_of_version_5);
+    check_every_damage(&value, 5, take_transfer_of_version_5);
 
     struct adjustment_record waiting = adjustment;
     waiting.from = (struct row_link){7, 1};
@@ -1034,10 +1034,16 @@ static void records_with_lots_refuse_damage(void **state)
                                           .shipped = 3,
                                           .departure = {.first_ms = 5, .last_ms = 5},
                                           .lots = lots};
-    const struct transfer_record transfer = {
+    struct transfer_record transfer = {
         .to_warehouse = 2, .has_progress = true, .lines = &shipped, .line_count = 1};
     transfer_record_encode(&value, &transfer);
-    check_every_damage(&value, 4, take_transfer_of_version_5);
+    check_every_damage(&value, 5, take_transfer_of_version_5);
+    struct buffer deliveries = {0};
+    earlier_delivery_write(&deliveries, (struct earlier_delivery){.warehouse = 1, .purge_ms = 9});
+    transfer.earlier_deliveries = buffer_bytes(&deliveries);
+    transfer_record_encode(&value, &transfer);
+    check_every_damage(&value, 5, take_transfer_of_version_5);
+    buffer_free(&deliveries);
     const struct count_line counted = {
         .is_counted = true, .from = {7, 1}, .is_by_lot = true, .lots = lots};
     count_line_encode(&value, &counted);

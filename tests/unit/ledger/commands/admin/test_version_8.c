@@ -1,4 +1,6 @@
 /* test_version_8.c - the rules of ledger version 8, and how they meet those of version 7. */
+#include <stdio.h>
+
 #include "fixture.h"
 
 static const struct fixture_case cases[] = {
@@ -26,6 +28,21 @@ static const struct fixture_case cases[] = {
                                                        "sell sold A=5 => OK DEDUCTED\n"
                                                        "cancel sold => OK RETURNED existed\n"
                                                        "stock A => 10/0 v5\n"},
+    {"a sale that replaces a confirmed order has shipped",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve paid A=5 confirm => OK ACTIVE\n"
+     "sell pickup A=4 replaces=paid => OK DEDUCTED\n"
+     "cancel pickup => ORDER_CONFLICT DEDUCTED existed\n"
+     "stock A => 6/0 v2\n"
+     "return pickup A=4 => OK RETURNED\n"
+     "reserve cart A=5 => OK ACTIVE\n"
+     "sell checkout A=5 replaces=cart => OK DEDUCTED\n"
+     "cancel checkout => OK RETURNED existed\n"
+     "reserve refunded A=5 confirm => OK ACTIVE\n"
+     "release refunded => OK RELEASED existed\n"
+     "sell late A=5 replaces=refunded => OK DEDUCTED\n"
+     "cancel late => OK RETURNED existed\n"
+     "stock A => 10/0 v7\n"},
     {"a Cancel from version 7 is recognized after the raise",
      "version 1\n"
      "raise 7 => OK\n"
@@ -171,6 +188,22 @@ static const struct fixture_case cases[] = {
      "approve 4 actor=mia => COUNT_STALE 1/0 v1 retired\n"
      "set A 40 actor=tom reactivate => AWAITS_APPROVAL ...\n"
      "approve 5 actor=mia => OK 40/0 v3\n"},
+    {"the approval of a new stock level does not end a later retirement of the SKU",
+     "set A 1 => OK 1/0 v1\n"
+     "set B 1 => OK 1/0 v1\n"
+     "retire B => OK 1/0 v1 retired\n"
+     "set C 1 => OK 1/0 v1\n"
+     "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+     "set A@2 20 actor=tom reactivate => AWAITS_APPROVAL ...\n"
+     "set B@2 20 actor=tom reactivate => AWAITS_APPROVAL ...\n"
+     "set C@2 20 actor=tom reactivate => AWAITS_APPROVAL ...\n"
+     "retire A => OK 1/0 v1 retired\n"
+     "approve 1 actor=mia => COUNT_STALE\n"
+     "stock A@2 => absent\n"
+     "approve 2 actor=mia => OK 20/0 v1\n"
+     "approve 3 actor=mia => OK 20/0 v1\n"
+     "set A 2 reactivate => OK 2/0 v2\n"
+     "approve 1 actor=mia => OK 20/0 v1\n"},
     {"a delivery is booked once, unless it is an installment",
      "ship po A=50 to=1 outside => OK\n"
      "receive po => OK\n"
@@ -183,6 +216,34 @@ static const struct fixture_case cases[] = {
      "receive po A=1 => OK\n"
      "recall po => OK\n"
      "ship po B=1 to=1 outside => ALREADY_EXISTS\n"},
+    {"each warehouse remembers a delivery for its own retention",
+     "ship po A=50 to=1 outside => OK\n"
+     "receive po => OK\n"
+     "wait 60d\n"
+     "ship po A=50 to=2 outside => OK\n"
+     "receive po => OK\n"
+     "ship po A=50 to=3 outside => OK\n"
+     "receive po => OK\n"
+     "ship po A=50 to=1 outside => ALREADY_EXISTS\n"
+     "ship po A=50 to=2 outside => ALREADY_EXISTS\n"
+     "ship po A=50 to=3 outside => ALREADY_EXISTS\n"
+     "wait 31d\n"
+     "ship po A=50 to=1 outside => OK\n"
+     "receive po => OK\n"
+     "ship po A=50 to=2 outside => ALREADY_EXISTS\n"
+     "wait 91d\n"
+     "tick\n"
+     "count t => 0\n"},
+    {"a cancelled installment or an internal transfer does not free the id",
+     "ship po A=50 to=1 outside => OK\n"
+     "receive po => OK\n"
+     "ship po A=5 to=1 outside reuse_id => OK\n"
+     "recall po => OK\n"
+     "ship po A=50 to=1 outside => ALREADY_EXISTS\n"
+     "ship po A=5 to=2 => OK\n"
+     "receive po => OK\n"
+     "ship po A=50 to=1 outside => ALREADY_EXISTS\n"
+     "ship po A=5 to=1 outside reuse_id => OK\n"},
     {"the id of a delivery is free once its record is purged", "ship po A=50 to=1 outside => OK\n"
                                                                "receive po => OK\n"
                                                                "wait 91d\n"
@@ -198,7 +259,7 @@ static const struct fixture_case cases[] = {
                                                                "receive po => OK\n"
                                                                "ship po A=5 to=2 => OK\n"
                                                                "receive po => OK\n"
-                                                               "ship po A=5 to=2 outside => OK\n"},
+                                                               "ship po A=5 to=3 outside => OK\n"},
     {"a delivery from version 7 counts", "version 1\n"
                                          "raise 7 => OK\n"
                                          "ship po A=50 to=1 outside => OK\n"
@@ -229,6 +290,37 @@ static const struct fixture_case cases[] = {
      "adjust A +1 lot=AB123 => LOT_CONFLICT ...\n"
      "block A AB123 => OK ...\n"
      "adjust A +1 lot=AB123 => OK ...\n"},
+    {"units that left by force cannot arrive under that name",
+     "set A 10 lot=AB-123:5 lot=OTHER:5 => OK ...\n"
+     "block A AB-123 => OK ...\n"
+     "transfer 2 A=1 force lot=AB123 => LOT_CONFLICT ...\n"
+     "stock A@2 => absent\n"
+     "ship t A=2 to=2 force lot=AB123 => OK ...\n"
+     "receive t => LOT_CONFLICT ...\n"
+     "receive t A=1 lot=AB-123 => OK ...\n"
+     "lots A@2 => AB-123=1\n"
+     "recall t => OK ...\n"
+     "transfer 2 A=1 lot=AB123 => LOT_CONFLICT ...\n"
+     "sell o A=2 force lot=AB123 => OK ...\n"
+     "return o A=1 into=2 => LOT_CONFLICT ...\n"
+     "return o A=1 lot=AB123 => LOT_CONFLICT ...\n"
+     "return o A=1 discard => OK ...\n"
+     "transfer 2 A=1 force lot=AB124 => OK ...\n"
+     "lot A AB123 => OK ...\n"
+     "return o A=1 into=2 => OK ...\n"},
+    {"a date from a forced command is kept, and does not confirm the name",
+     "set A 10 lot=AB-123:5 lot=OTHER:5 => OK ...\n"
+     "block A AB-123 => OK ...\n"
+     "adjust A -1 force lot=AB123:1:2002-01-01 => OK ...\n"
+     "adjust A +1 lot=AB123 => LOT_CONFLICT ...\n"
+     "sell o A=1 force lot=A-B123 => OK ...\n"
+     "adjust A -1 force lot=A-B123:1:2002-01-01 => OK ...\n"
+     "adjust A +1 lot=A-B123 => LOT_CONFLICT ...\n"
+     "adjust A -1 force lot=NEW:1:2002-01-01 => OK ...\n"
+     "lot-record A NEW => 2002-01-01 provisional\n"
+     "adjust A +1 lot=NEW:1:2002-02-02 => LOT_CONFLICT ...\n"
+     "adjust A +1 lot=NEW => OK ...\n"
+     "lot-record A NEW => 2002-01-01\n"},
     {"the lot is accepted after PutLot, or once the recall has ended",
      "set A 5 lot=AB-123:5 => OK ...\n"
      "block A AB-123 => OK ...\n"
@@ -246,7 +338,71 @@ static const struct fixture_case cases[] = {
                                           "adjust A +1 lot=AB123 => OK ...\n"},
 };
 
+static void deliver(struct fixture *fixture, int warehouse)
+{
+    char script[80];
+    snprintf(script, sizeof script, "ship po A=1 to=%d outside => OK\nreceive po => OK\n",
+             warehouse);
+    fixture_run(fixture, script);
+}
+
+static void test_an_id_remembers_1000_earlier_deliveries(void **)
+{
+    struct fixture fixture;
+    fixture_open(&fixture);
+    for (int warehouse = 1; warehouse <= 1002; warehouse++) {
+        deliver(&fixture, warehouse);
+    }
+    fixture_run(&fixture, "ship po A=1 to=2 outside => ALREADY_EXISTS\n"
+                          "ship po A=1 to=1 outside => OK\n");
+    fixture_close(&fixture);
+}
+
+static void expect_upcoming(struct fixture *fixture, const char *step, unsigned rules)
+{
+    struct ledger_result result;
+    fixture_take(fixture, step, &result);
+    assert_int_equal(result.verdict, LEDGER_OK);
+    assert_int_equal(result.upcoming_rules, rules);
+}
+
+static void test_version_7_reports_the_calls_that_change(void **)
+{
+    struct fixture fixture;
+    fixture_open_first(&fixture);
+    fixture_run(&fixture, "raise 7 => OK\n"
+                          "set A 20 lot=AB-123:5 lot=OTHER:15 => OK ...\n"
+                          "block A AB-123 => OK ...\n"
+                          "set B 10 => OK 10/0 v1\n"
+                          "reserve paid B=1 confirm => OK ACTIVE\n"
+                          "reserve cart B=1 => OK ACTIVE\n");
+    expect_upcoming(&fixture, "transfer 2 A=1 force lot=AB123", 1U << UPCOMING_LOT);
+    expect_upcoming(&fixture, "ship t A=1 to=2 force lot=AB123", 0);
+    expect_upcoming(&fixture, "receive t", 1U << UPCOMING_LOT);
+    expect_upcoming(&fixture, "adjust A -1 force lot=A-B123:1:2002-01-01", 1U << UPCOMING_LOT);
+    expect_upcoming(&fixture, "transfer 2 A=1 force lot=NEW:1:2002-01-01", 0);
+    expect_upcoming(&fixture, "sell pickup B=1 replaces=paid", 1U << UPCOMING_CANCEL);
+    expect_upcoming(&fixture, "sell checkout B=1 replaces=cart", 0);
+    deliver(&fixture, 1);
+    deliver(&fixture, 2);
+    fixture_run(&fixture, "lot-record A A-B123 => 2002-01-01\n"
+                          "cancel pickup => OK RETURNED existed\n"
+                          "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+                          "set B@2 20 actor=tom => AWAITS_APPROVAL ...\n"
+                          "retire B => OK ...\n");
+    expect_upcoming(&fixture, "approve 1 actor=mia", 1U << UPCOMING_NEW_LEVEL);
+    fixture_run(&fixture,
+                "raise 8 => OK\n"
+                "ship po A=1 to=1 outside => OK\n"); /* version 7 kept only the last one */
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
-    return fixture_run_cases("ledger/version_8", cases, sizeof cases / sizeof cases[0], nullptr, 0);
+    const struct CMUnitTest others[] = {
+        cmocka_unit_test(test_an_id_remembers_1000_earlier_deliveries),
+        cmocka_unit_test(test_version_7_reports_the_calls_that_change),
+    };
+    return fixture_run_cases("ledger/version_8", cases, sizeof cases / sizeof cases[0], others,
+                             sizeof others / sizeof others[0]);
 }
