@@ -367,12 +367,43 @@ class Recording(RecordingCase):
             self.assertRegex(refusal, "ORDER_CONFLICT.*has shipped.*to cancel the rest, use holdfast order release")
 
     def test_cancelling_a_shipped_order_names_the_return(self) -> None:
-        self.given("stock set A 9", "order reserve #o A=5 --confirm", "order deduct #o", "stock set A 6")
+        self.given("stock set A 9", "order reserve #o A=5 --confirm", "order deduct #o", "stock set A 4")
         for option in ("", "--yes"):
             refusal = self.cli(f"order cancel #o {option}", REFUSED).stdout
             self.assertNotIn("order release", refusal)
         self.follow(refusal)
+        self.assert_stock(on_hand=9)
+
+    def ship_by_mistake_and_recount(self) -> None:
+        self.given("stock set A 10", "order reserve #o A=3 --confirm", "order deduct #o", "stock set A 10")
+
+    def test_cancelling_a_mistaken_shipment_after_a_recount(self) -> None:
+        self.ship_by_mistake_and_recount()
+        refusals = [self.cli(f"order cancel #o {option}", REFUSED).stdout for option in ("", "--yes")]
+        refusals.append(self.cli("batch -", REFUSED, stdin="order cancel #o").stdout)
+        self.assertRegex(refusals[0], "ORDER_CONFLICT.*may count the units twice")
+        self.assertEqual(len({re.findall("run: .*", refusal)[0] for refusal in refusals}), 1)
+        self.follow(refusals[0])
+        self.assert_stock(on_hand=10)
+
+    def test_cancelling_a_mistaken_shipment_at_a_given_time(self) -> None:
+        before = instant()
+        self.ship_by_mistake_and_recount()
+        self.follow(self.cli(f"order cancel #o --occurred-at {before}", REFUSED).stdout)
+        self.assert_stock(on_hand=10)
+
+    def test_cancelling_a_shipment_that_came_back_just_after_a_count(self) -> None:
+        self.given("stock set A 10", "order reserve #o A=3 --confirm", "order deduct #o", "stock set A 8")
+        self.follow(self.cli(f"order cancel #o --occurred-at {instant()}", REFUSED).stdout)
         self.assert_stock(on_hand=11)
+
+    def test_cancelling_mistaken_parcels_that_were_recounted_in_turn(self) -> None:
+        self.given("stock set A 10 --as-of 4h", "stock set A 10 --warehouse 2 --as-of 4h")
+        self.given("order reserve #o A=3@1 A=3@2 --confirm", "order deduct #o A=3@2 --occurred-at 3h")
+        self.given("stock set A 10 --warehouse 2 --as-of 2h", "order deduct #o A=3@1", "stock set A 10")
+        self.follow(self.cli("order cancel #o", REFUSED).stdout)
+        self.assert_stock(1, on_hand=10)
+        self.assert_stock(2, on_hand=10)
 
     def test_cancelling_a_sale_after_a_recount(self) -> None:
         self.given("stock set A 9 --as-of 3h", "order sell #1 A=2 --occurred-at 2h")

@@ -2,7 +2,6 @@
 #include "change_advice.h"
 
 #include "base/phrases.h"
-#include "cli/hint.h"
 #include "commands/lots/lot_warnings.h"
 #include "commands/stock/warehouse.h"
 #include "output/readable.h"
@@ -28,16 +27,6 @@ static void append_sources_advice(struct buffer *line, const hf_request *request
             "different warehouse for each line, or --split-lines to also divide a line",
             sources);
     }
-}
-
-static void append_cancellation_advice(struct buffer *line, const hf_command *command,
-                                       const hf_result *result)
-{
-    if (result->order_state == HF_STATE_ACTIVE) {
-        buffer_printf(line, "; to cancel the rest, use holdfast order release");
-    }
-    buffer_printf(line, "; if the units have come back, or never left, run: %s",
-                  hint_command("order return", HINT_OPERANDS(command->order_id), "--all"));
 }
 
 /* Returns the advice for a lack of stock that --force would override, or NULL. */
@@ -134,9 +123,6 @@ void change_append_advice(struct buffer *line, const hf_request *request, const 
     if (lacks_stock && !is_about_quotas && !refusal_asks_for_lot_count(result->message) &&
         !request->force && request->fill == HF_V1_FILL_ALL && force_advice(request) != NULL) {
         buffer_printf(line, "; %s", force_advice(request));
-    }
-    if (command->kind == HF_CANCEL && result->verdict == HF_ORDER_CONFLICT) {
-        append_cancellation_advice(line, command, result);
     }
     if (command->add_lines && result->verdict == HF_ORDER_CONFLICT && !is_about_channel) {
         buffer_printf(line, "; to change existing lines, use --set-lines");

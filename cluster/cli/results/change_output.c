@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "change_text.h"
+#include "cli/checks/cancellation.h"
 #include "cli/checks/new_levels.h"
 #include "cli/warnings.h"
 #include "commands/counts/count_missing.h"
@@ -183,6 +184,11 @@ void change_print_outcome(struct cli *cli, struct buffer *line, const hf_request
         return;
     }
     change_append_outcome(line, request, result, message);
+    if (request->command.kind == HF_CANCEL && result->verdict == HF_ORDER_CONFLICT) {
+        int exit_code = cli->exit_code; /* a failed lookup does not change the outcome */
+        cancellation_append_advice(line, cli, request, result);
+        cli->exit_code = exit_code;
+    }
     if (request->command.kind == HF_OPEN_COUNT && result->verdict == HF_OK &&
         message->count != NULL && message->count->lines == 0) {
         append_skus_to_count(line, cli, request->count_id);

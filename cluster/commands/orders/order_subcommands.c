@@ -251,8 +251,9 @@ const struct subcommand order_cancel_subcommand = {
                "returned to stock.",
     .details =
         "A confirmed order that has shipped units is refused; use order release for the rest, and "
-        "order return for units that come back. To cancel a mistaken sale after the stock level "
-        "was counted, give the time of the sale as --occurred-at.\n\n"
+        "order return for units that come back. To undo a mistaken sale after the stock level "
+        "was counted, give the time of the sale as --occurred-at: to this command, or to order "
+        "return --all if the order is confirmed.\n\n"
         "In a script, in a pipe or with -o json, cancelling an unknown order succeeds "
         "and blocks its id: a reservation with that id is refused for the next 24 hours (the "
         "setting request_retention). This protects against a reservation that arrives after "
