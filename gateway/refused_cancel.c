@@ -1,12 +1,20 @@
 /* refused_cancel.c - see refused_cancel.h. */
 #include "refused_cancel.h"
 
+#include <stdio.h>
+
+#include "base/derived_id.h"
 #include "daemon/log.h"
 #include "expiry/late_payment.h"
 #include "order_scope.h"
 
+#define HOLDER_PREFIX "restock-"
 #define SHIPPED_MESSAGE                                                                            \
     "the order has shipped, so its units stay sold; return them if they come back"
+#define CANNOT_FORCE_MESSAGE                                                                       \
+    "the order has units without a lot, and their stock level has the policy lots_required; "      \
+    "grant "                                                                                       \
+    "the caller the role record, or return the units with their lots"
 
 static hf_result result_of(hf_verdict verdict)
 {
@@ -54,19 +62,21 @@ static hf_verdict check_shipped(const struct refused_cancel *cancel, bool *is_sh
     return is_hidden ? HF_OK : verdict;
 }
 
-static hf_result release_rest(const struct refused_cancel *cancel, hf_result **reply)
+static hf_result release_rest(const struct refused_cancel *cancel, void **reply)
 {
     hf_request request = follow_up(cancel, HF_RELEASE);
     request.command.reason = "CANCEL_REST";
-    hf_verdict verdict = hf_call_request(cancel->client, &request, cancel->options, reply);
-    if (verdict > 0 && (*reply)->order_state == HF_STATE_DEDUCTED) {
+    hf_result *result;
+    hf_verdict verdict = hf_call_request(cancel->client, &request, cancel->options, &result);
+    *reply = result;
+    if (verdict > 0 && result->order_state == HF_STATE_DEDUCTED) {
         log_warning("partly shipped order cancelled", LOG_TEXT("cause", cancel->cause),
                     LOG_TEXT("order", request.command.order_id),
                     LOG_TEXT("message", "the units that had not shipped were released. The shipped "
                                         "units stay sold; return them if they come back"));
     }
     bool is_closed = verdict == HF_ORDER_DEDUCTED || verdict == HF_ORDER_RETURNED;
-    return is_closed ? result_of(HF_OK) : **reply;
+    return is_closed ? result_of(HF_OK) : *result;
 }
 
 static hf_result keep_sold(const struct refused_cancel *cancel, hf_result refusal)
@@ -77,18 +87,55 @@ static hf_result keep_sold(const struct refused_cancel *cancel, hf_result refusa
     return refusal;
 }
 
-static hf_result restock(const struct refused_cancel *cancel, hf_result **reply)
+/* Unlike Cancel, ReturnOrder obeys lots_required unless it is forced, and `force` needs hold_again.
+ * So this returns the units to a new order, and releases that in the same atomic batch. *reply has
+ * the refusal of the plain return. A user who may not force gets that verdict. */
+static hf_result return_without_lots(const struct refused_cancel *cancel, const hf_request *plain,
+                                     const hf_result *refusal, void **reply)
+{
+    /* The log index makes the id unique, even if the order is sold and cancelled again. */
+    const struct hash128 hash =
+        hash128_of_pair(bytes_of_string(plain->command.order_id),
+                        bytes_of(&refusal->log_index, sizeof refusal->log_index));
+    char holder[sizeof HOLDER_PREFIX + DERIVED_ID_DIGITS];
+    snprintf(holder, sizeof holder, HOLDER_PREFIX "%s", derived_id_digits(hash).text);
+    hf_request requests[] = {*plain, follow_up(cancel, HF_RELEASE)};
+    requests[0].force = true;
+    requests[0].hold_again = requests[1].command.order_id = holder;
+    requests[1].occurred_at_ms = 0;
+    hf_results *results;
+    hf_verdict verdict =
+        hf_execute_atomic(cancel->client, requests, 2, nullptr, 0, cancel->options, &results);
+    if (verdict == HF_DENIED) {
+        hf_free(results);
+        return (hf_result){.verdict = HF_LOT_REQUIRED, .message = CANNOT_FORCE_MESSAGE};
+    }
+    hf_free(*reply);
+    *reply = results;
+    if (results->count == 0) {
+        return result_of(verdict);
+    }
+    hf_result result = results->items[results->items[0].verdict == HF_BATCH_REFUSED ? 1 : 0];
+    result.expires_at_ms = 0; /* that of the new order */
+    return result;
+}
+
+static hf_result restock(const struct refused_cancel *cancel, void **reply)
 {
     hf_request request = follow_up(cancel, HF_RETURN_ORDER);
     request.all = true;
-    hf_verdict verdict = hf_call_request(cancel->client, &request, cancel->options, reply);
-    if (verdict == HF_ORDER_RETURNED) {
+    hf_result *plain;
+    hf_verdict verdict = hf_call_request(cancel->client, &request, cancel->options, &plain);
+    *reply = plain;
+    const hf_result result =
+        verdict == HF_LOT_REQUIRED ? return_without_lots(cancel, &request, plain, reply) : *plain;
+    if (result.verdict == HF_ORDER_RETURNED) {
         return result_of(HF_OK);
     }
-    return verdict > 0 && verdict != HF_OK ? keep_sold(cancel, **reply) : **reply;
+    return result.verdict > 0 && result.verdict != HF_OK ? keep_sold(cancel, result) : result;
 }
 
-hf_result refused_cancel_complete(const struct refused_cancel *cancel, hf_result **reply)
+hf_result refused_cancel_complete(const struct refused_cancel *cancel, void **reply)
 {
     hf_verdict verdict = HF_OK;
     bool is_deducted = false;

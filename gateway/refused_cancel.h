@@ -33,6 +33,6 @@ static inline bool cancel_is_refused(const hf_command *command, const hf_result 
 /* Returns the result of the cancellation, and logs it if units stay sold. The result may point into
  * *reply, which the caller frees with hf_free. It blocks. After a negative verdict, which is an
  * error of the client library, it can be repeated. */
-hf_result refused_cancel_complete(const struct refused_cancel *cancel, hf_result **reply);
+hf_result refused_cancel_complete(const struct refused_cancel *cancel, void **reply);
 
 #endif

@@ -295,7 +295,7 @@ static bool handle_refused_cancel(struct executor *executor, size_t at, const hf
     bool is_done = false;
     bool ok = executor->keep_alive(executor->context);
     while (ok && !is_done) {
-        hf_result *reply;
+        void *reply;
         const hf_result result = refused_cancel_complete(&cancel, &reply);
         is_done = result.verdict > 0;
         if (is_done) { /* a failure is not final, because the units can come back */

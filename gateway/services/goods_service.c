@@ -71,7 +71,7 @@ static void cancel(struct job *job)
         return;
     }
     hf_result result = results->items[0];
-    hf_result *reply = nullptr;
+    void *reply = nullptr;
     if (cancel_is_refused(&request.command, &result)) {
         const struct refused_cancel refused = {.client = job_client(job),
                                                .options = job_options(job),

@@ -2,6 +2,7 @@
 """A cancellation restocks what is sold but has not shipped, and reports the units that it leaves sold."""
 
 import itertools
+import json
 
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
@@ -24,9 +25,16 @@ from cancellations import (
 from holdfast.v1 import ledger_pb2 as pb
 from listed_orders import wait_until_acknowledged
 from shops import new_order
+from test_access import ask_http
+from test_door import DoorCase
 from time_travel import DAY, TravellingNode
 
-from cluster import execute, set_stock
+from cluster import execute, reserve, set_stock
+
+
+def require_lots(order, is_required):
+    policy = pb.SetPolicyRequest(sku=str(order.products[0]), lots_required=is_required, request_id=new_order())
+    assert order.shop.ledger.SetPolicy(policy).verdict == pb.OK
 
 
 class Cancellations(harness.TestCase):
@@ -72,17 +80,56 @@ class Cancellations(harness.TestCase):
         self.shop.gateway.start()
         self.assertEqual((self.shop.results(order.id, 3)[1:], order.taken()), (["StockReleased"] * 2, [(0, 0)]))
 
-    def test_a_refused_return_is_reported_and_can_be_repeated(self):
-        def require_lots(is_required):
-            sku = str(order.products[0])
-            self.shop.ledger.SetPolicy(pb.SetPolicyRequest(sku=sku, lots_required=is_required, request_id=new_order()))
+    def test_units_without_a_lot_are_restocked_although_lots_are_required(self):
+        late = "confirmed by the late check, and deducted at payment"
+        for stage, way in ((late, "event"), (late, "Reback with a key"), ("deducted at dispatch", "Reback")):
+            with self.subTest(stage, way=way):
+                order = order_at(self.shop, stage)
+                require_lots(order, True)
+                self.assertEqual([cancel(order, way), cancel(order, way)], [("OK", 0, 0)] * 2)
+                self.assertEqual(order.logged(SHIPPED), [])
 
-        order = order_at(self.shop, "deducted at dispatch")
-        require_lots(True)
-        self.assertEqual((order.goods(REBACK, []), order.taken()), (400, [(5, 0)]))
-        self.assertIn("lots_required", order.logged(SHIPPED)[0]["message"])
-        require_lots(False)
-        self.assertEqual((order.goods(REBACK, []), order.taken()), (200, [(0, 0)]))
+    def test_a_forced_return_gives_the_same_stock_as_a_cancel(self):
+        def stock_after_reback(stage, counted):
+            order = order_at(self.shop, stage)
+            sku = str(order.products[0])
+            if counted is not None:  # a count from before the sale, which leaves a shortfall if it is below 5
+                sold = self.shop.ledger.ListHistory(pb.ListHistoryRequest(order_id=order.id)).rows[-1].time
+                request = pb.SetStockRequest(sku=sku, on_hand=counted, request_id=new_order())
+                request.as_of.FromMilliseconds(sold.ToMilliseconds() - 1)
+                self.assertEqual(self.shop.ledger.SetStock(request).verdict, pb.OK)
+                self.assertEqual(self.shop.ledger.GetStock(pb.GetStockRequest(sku=sku)).stock.shortfall, 5 - counted)
+            require_lots(order, True)
+            self.assertEqual(order.goods(REBACK, []), 200)
+            stock = self.shop.ledger.GetStock(pb.GetStockRequest(sku=sku)).stock
+            return stock.on_hand, stock.reserved, stock.available, stock.shortfall, stock.overcommitted
+
+        for counted in (None, 2):
+            self.assertEqual(
+                stock_after_reback("deducted at dispatch", counted), stock_after_reback("deducted at payment", counted)
+            )
+
+
+class Roles(DoorCase):
+    size = 1
+
+    def test_a_caller_must_be_allowed_to_force_a_return_without_lots(self):
+        def reback(user):
+            token = self.add_token(user)
+            status, _, text = ask_http(gateway.address, REBACK, token, json.dumps({"orderSn": "o"}).encode())
+            return status, "lots_required" in text, ledger.GetStock(pb.GetStockRequest(sku="1")).stock.available
+
+        ledger = self.cluster.leader().stubs.ledger
+        gateway = self.open_gateway()
+        for user, role in (("shop", pb.Grant.SELL), ("till", pb.Grant.RECORD)):
+            self.set_user(user, pb.Grant(role=role))
+        ledger.Execute(execute(set_stock("1", 9)))
+        ledger.Reserve(reserve("o", ("1", 5), confirm=True))
+        ledger.Deduct(pb.DeductRequest(order_id="o", request_id="deduct"))
+        ledger.SetPolicy(pb.SetPolicyRequest(sku="1", lots_required=True, request_id="policy"))
+        self.assertEqual(reback("shop"), (400, True, 4))
+        self.assertIn("the role record", gateway.log_events(SHIPPED)[0]["message"])
+        self.assertEqual(reback("till"), (200, False, 9))
 
 
 class PurgedHistory(harness.TestCase):
