@@ -85,6 +85,31 @@ class Files(FeedCase):
         self.holdfast("lot", "put", "M", "AB123", "--expires", "none")
         self.assertEqual(self.agreed(content), {"created": 1, "unchanged": 2})
 
+    def test_the_dry_run_compares_lot_names_as_the_ledger_does(self):
+        pairs = [("0012", "12"), ("12", "0-012"), ("0A-1", "a1"), ("00", "0"), ("A-01", "A1"), ("12", "120")]
+        for number, (recalled, _) in enumerate(pairs):
+            self.stock("set", f"M{number}", 3, "--lot", recalled)
+            self.holdfast("lot", "block", f"M{number}", recalled)
+        rows = "".join(f"M{number},2,{new},,5\n" for number, (_, new) in enumerate(pairs))
+        figures = self.agreed("sku,warehouse,lot,expires,on_hand\n" + rows, status=REFUSED)
+        self.assertEqual(figures, {"created": 2, "refused": 4})
+
+    def test_a_new_lot_that_resembles_one_that_the_file_recalls(self):
+        rows = "M,1,AB-123,,1,3\nM,2,AB123,,,5\nM,3,AB124,,,6\nT,2,AB123,,,7\n"
+        figures = self.agreed("sku,warehouse,lot,expires,recalled,on_hand\n" + rows, status=REFUSED)
+        self.assertEqual(figures, {"created": 3, "refused": 1})
+
+    def test_an_exported_lot_that_resembles_a_recalled_one(self):
+        self.stock("set", "M", 5, "--lot", "AB123", "--warehouse", 2)
+        self.stock("set", "T", 7, "--lot", "1-12=3", "--lot", "11-2=4")
+        self.holdfast("lot", "block", "T", "1-12")
+        export = self.holdfast("export", "stock").stdout
+        self.endpoints = self.open_cluster(1).endpoints
+        self.stock("set", "M", 3, "--lot", "AB-123")
+        self.holdfast("lot", "block", "M", "AB-123")
+        self.assertEqual(self.agreed(export, status=REFUSED), {"created": 1, "refused": 1})
+        self.assertEqual(self.levels("available"), {"M": 0, "T": 4})
+
     def test_marks_that_were_removed_after_the_feed(self):
         for sku in ("SCRAPPED", "REPAIRED", "MORE", "BEFORE"):
             self.stock("set", sku, 10, "--damaged", 2)

@@ -8,17 +8,23 @@
 #include "cli/pages.h"
 #include "cli/previous_release.h"
 
+#define SEPARATORS " -_./"
+
 /* Compares two names without regard to case and separators. */
-static bool names_resemble(const char *a, const char *b)
+static bool names_match(const char *a, const char *b)
 {
-    static const char separators[] = " -_./";
     for (;; a++, b++) {
-        a += strspn(a, separators);
-        b += strspn(b, separators);
+        a += strspn(a, SEPARATORS);
+        b += strspn(b, SEPARATORS);
         if (*a == '\0' || tolower((unsigned char)*a) != tolower((unsigned char)*b)) {
             return *a == *b;
         }
     }
+}
+
+bool lot_names_resemble(const char *a, const char *b)
+{
+    return names_match(a + strspn(a, "0" SEPARATORS), b + strspn(b, "0" SEPARATORS));
 }
 
 const char *find_recalled_lookalike(struct cli *cli, const char *sku, const char *lot,
@@ -37,7 +43,9 @@ const char *find_recalled_lookalike(struct cli *cli, const char *sku, const char
         for (size_t i = 0; is_read && i < page->count; i++) {
             const char *name = page->items[i]->lot;
             is_recalled = is_recalled || strcmp(name, lot) == 0;
-            if (lookalike == NULL && names_resemble(name, lot)) {
+            /* The previous rules accept an existing lot that differs in leading zeros. */
+            if (lookalike == NULL && lot_names_resemble(name, lot) &&
+                (names_match(name, lot) || !ledger_has_previous_rules(cli))) {
                 lookalike = kept_text(name);
             }
         }

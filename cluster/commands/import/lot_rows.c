@@ -101,6 +101,9 @@ static bool add_lot(struct lot_rows *rows, const struct table_file *file, struct
     *number = find_or_add_lot(rows, sku, cells->lot, table_file_line(file));
     struct file_lot *lot = lot_rows_lot(rows, *number);
     lot->is_recalled = lot->is_recalled || cells->is_recalled;
+    if (cells->is_recalled) {
+        id_table_add(&rows->recalled_skus, sku);
+    }
     if (cells->date.ends_at_ms == 0) {
         return true;
     }
@@ -367,6 +370,7 @@ void lot_rows_free(struct lot_rows *rows)
 {
     id_table_free(&rows->incomplete);
     buffer_free(&rows->incomplete_lines);
+    id_table_free(&rows->recalled_skus);
     id_table_free(&rows->skus);
     id_table_free(&rows->ids);
     buffer_free(&rows->lots);

@@ -54,6 +54,7 @@ struct lot_rows {
      * quantity. For each of them, incomplete_lines has that row's line number, as a uint64_t. */
     struct id_table incomplete;
     struct buffer incomplete_lines;
+    struct id_table recalled_skus; /* the SKUs of which the file has a recalled lot */
     /* private */
     struct id_table skus;
     struct id_table ids;

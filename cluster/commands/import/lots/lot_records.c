@@ -4,6 +4,7 @@
  */
 #include "lot_records.h"
 
+#include "cli/checks/recalled_lots.h"
 #include "commands/import/import_send.h"
 #include "known_lots.h"
 
@@ -81,27 +82,48 @@ static bool send_pass(struct pass *pass)
     return good;
 }
 
-static struct id_table skus_with_recalls(const struct lot_rows *lots)
+static bool recalls_sku(const struct lot_rows *lots, const char *sku)
 {
-    struct id_table skus = {};
-    for (uint32_t i = 0; i < lot_rows_count(lots); i++) {
-        if (lot_rows_lot(lots, i)->is_recalled) {
-            id_table_add(&skus, bytes_of_string(lot_rows_name(lots, i).sku));
-        }
-    }
-    return skus;
+    uint32_t found;
+    return id_table_find(&lots->recalled_skus, bytes_of_string(sku), &found);
 }
 
 /* Importing a lot's quantity creates the lot, but does not recall it. That is refused if its name
  * resembles a recalled lot's, so an export's lots are created before their SKU's recalls. */
-static bool may_need_command(const struct lot_rows *lots, uint32_t number,
-                             const struct id_table *recalled_skus)
+bool lot_is_created_first(const struct lot_rows *lots, const char *sku, const struct file_lot *lot)
 {
-    const struct file_lot *lot = lot_rows_lot(lots, number);
-    uint32_t found;
-    return !lot->is_in_group || lot->is_recalled ||
-           (lot->is_exported &&
-            id_table_find(recalled_skus, bytes_of_string(lot_rows_name(lots, number).sku), &found));
+    return !lot->is_in_group || lot->is_recalled || (lot->is_exported && recalls_sku(lots, sku));
+}
+
+static bool may_need_command(const struct lot_rows *lots, uint32_t number)
+{
+    return lot_is_created_first(lots, lot_rows_name(lots, number).sku, lot_rows_lot(lots, number));
+}
+
+static bool needs_recall(const struct file_lot *lot, const struct known_lot *known)
+{
+    return lot->is_recalled && !known->is_recalled && !(known->exists && lot->has_unedited_recall);
+}
+
+bool find_planned_recall(struct cli *cli, const struct lot_rows *lots, const hf_named_lot *similar,
+                         const char **recalled)
+{
+    uint32_t count = recalls_sku(lots, similar->sku) ? lot_rows_count(lots) : 0;
+    *recalled = nullptr;
+    for (uint32_t i = 0; i < count && *recalled == nullptr; i++) {
+        const struct file_lot *lot = lot_rows_lot(lots, i);
+        const hf_named_lot name = lot_rows_name(lots, i);
+        if (!lot->is_recalled || strcmp(name.sku, similar->sku) != 0 ||
+            !lot_names_resemble(name.lot, similar->lot)) {
+            continue;
+        }
+        const struct known_lot *known = known_lot_read(cli, lots, &name);
+        if (known == nullptr) {
+            return false;
+        }
+        *recalled = needs_recall(lot, known) ? name.lot : nullptr;
+    }
+    return true;
 }
 
 /* Compares one lot with the ledger. Adds the lot to `put` if it must be created, to `block` if it
@@ -121,7 +143,7 @@ static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
     } else if (name.expires != NULL && strcmp(name.expires, known->expires) != 0) {
         noted_rows_add_line(date_conflicts, lot->line);
     }
-    if (lot->is_recalled && !known->is_recalled && !(known->exists && lot->has_unedited_recall)) {
+    if (needs_recall(lot, known)) {
         buffer_append(&block->lots, &number, sizeof number);
     }
     return true;
@@ -132,15 +154,13 @@ bool import_lot_records(const struct import *import, const struct stock_list *li
     struct pass put = {.import = import, .list = list, .kind = HF_PUT_LOT};
     struct pass block = {.import = import, .list = list, .kind = HF_BLOCK_LOT};
     struct noted_rows date_conflicts = {0};
-    struct id_table recalled_skus = skus_with_recalls(&list->lots);
     uint32_t lookups = 0; /* including those of predict_lots */
     for (uint32_t i = 0; i < lot_rows_count(&list->lots); i++) {
-        lookups += import->dry_run || may_need_command(&list->lots, i, &recalled_skus);
+        lookups += import->dry_run || may_need_command(&list->lots, i);
     }
     bool good = known_lots_prefetch(import->cli, &list->lots, lookups);
     for (uint32_t i = 0; good && i < lot_rows_count(&list->lots); i++) {
-        good = !may_need_command(&list->lots, i, &recalled_skus) ||
-               plan_lot(i, &put, &block, &date_conflicts);
+        good = !may_need_command(&list->lots, i) || plan_lot(i, &put, &block, &date_conflicts);
     }
     good = good && send_pass(&put) && send_pass(&block);
     noted_rows_report(&date_conflicts, import,
@@ -150,7 +170,6 @@ bool import_lot_records(const struct import *import, const struct stock_list *li
                       import->dry_run ? "the lot would be recalled in all warehouses"
                                       : "the lot was recalled in all warehouses; undo does not "
                                         "lift that");
-    id_table_free(&recalled_skus);
     buffer_free(&put.lots);
     buffer_free(&block.lots);
     return good;

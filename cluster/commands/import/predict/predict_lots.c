@@ -16,6 +16,7 @@
 #include "cli/checks/recalled_lots.h"
 #include "commands/import/lots/known_lots.h"
 #include "commands/import/lots/lot_reads.h"
+#include "commands/import/lots/lot_records.h"
 
 struct comparison {
     const struct import *import;
@@ -73,16 +74,12 @@ static void compare_dates(struct lot_prediction *prediction, const hf_named_lot 
     }
 }
 
-/* Predicts the refusal of an unknown lot whose name resembles a recalled lot's. An export's lots
- * are created beforehand (lot_records.c). Returns false after reporting a failed call. */
-static bool compare_with_recalls(struct comparison *comparison, const hf_named_lot *stated)
+/* Sets *recalled to a lot that is recalled in the ledger and that `stated` resembles, if there is
+ * one. Returns false after reporting a failed call. */
+static bool find_existing_recall(const struct import *import, const hf_named_lot *stated,
+                                 const char **recalled)
 {
-    const struct import *import = comparison->import;
-    const struct file_lot *lot = lot_rows_find(comparison->rows, stated->sku, stated->lot);
     uint32_t found;
-    if (import->has_previous_rules || lot->is_exported || lot->is_recalled) {
-        return true;
-    }
     if (!blocked_lots_read(import->blocked_lots, import->cli, import->now_ms)) {
         return false;
     }
@@ -92,17 +89,34 @@ static bool compare_with_recalls(struct comparison *comparison, const hf_named_l
     }
     hf_verdict verdict = HF_OK;
     struct error error;
-    const char *recalled =
-        find_recalled_lookalike(import->cli, stated->sku, stated->lot, &verdict, &error);
+    *recalled = find_recalled_lookalike(import->cli, stated->sku, stated->lot, &verdict, &error);
     if (verdict != HF_OK) {
         cli_fail_call(import->cli, verdict, error.text, nullptr);
-    } else if (recalled != nullptr) {
+    }
+    return verdict == HF_OK;
+}
+
+/* Predicts the refusal of an unknown lot whose name resembles that of a lot that the ledger or the
+ * file recalls. Returns false after reporting a failed call. */
+static bool compare_with_recalls(struct comparison *comparison, const hf_named_lot *stated)
+{
+    const struct import *import = comparison->import;
+    const struct file_lot *lot = lot_rows_find(comparison->rows, stated->sku, stated->lot);
+    const char *recalled;
+    if (import->has_previous_rules || lot_is_created_first(comparison->rows, stated->sku, lot)) {
+        return true;
+    }
+    if (!find_planned_recall(import->cli, comparison->rows, stated, &recalled) ||
+        (recalled == nullptr && !find_existing_recall(import, stated, &recalled))) {
+        return false;
+    }
+    if (recalled != nullptr) {
         snprintf(comparison->prediction->conflict, sizeof comparison->prediction->conflict,
                  "the new lot %s resembles the recalled lot %s; use that name, or if it is another "
                  "lot, create it with: holdfast lot put",
                  stated->lot, recalled);
     }
-    return verdict == HF_OK;
+    return true;
 }
 
 static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *stated)
