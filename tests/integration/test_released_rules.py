@@ -1,6 +1,11 @@
 #!/usr/bin/python3
 """The command line and the importer give the previous release's results on its nodes, and at its ledger version."""
 
+import os
+import pathlib
+import re
+import subprocess
+
 import harness
 import released
 from holdfast.v1 import ledger_pb2
@@ -8,6 +13,7 @@ from import_case import REFUSED, USAGE, ImportCase
 from read_relay import ReadRelay
 
 DELIVERY = "transfer ship po A=5 --to 1 --from-outside"
+UPGRADE_PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/operating/upgrade.md"
 
 
 class NewNode(ImportCase):
@@ -39,6 +45,26 @@ class NewNode(ImportCase):
         self.assertIn("add --yes", self.holdfast(*DELIVERY.split(), status=USAGE).stderr)
         self.do(f"{DELIVERY} --yes", "transfer receive po --yes")
         self.assertEqual(self.levels(), {"A": 10})
+
+    def test_the_upgrade_page_lists_repeated_deliveries(self):
+        def listed():
+            sample = re.search(r"### Open deliveries.*?```sh\n(.*?)```", UPGRADE_PAGE.read_text(), re.S)[1]
+            path = f"{harness.BUILD / 'cluster'}:{os.environ['PATH']}"
+            environment = os.environ | {"PATH": path, "HOLDFAST_ENDPOINTS": self.endpoints}
+            return subprocess.check_output(["sh", "-ec", sample], env=environment, text=True).split()
+
+        new, cancelled, elsewhere = (DELIVERY.replace("po", name) for name in ("new", "cancelled", "elsewhere"))
+        self.do(new, cancelled, "transfer cancel cancelled", cancelled)
+        self.do(elsewhere, "transfer receive elsewhere", elsewhere.replace("--to 1", "--to 2"))
+        self.do(DELIVERY, "transfer receive po", f"{DELIVERY} --yes")
+        self.assertEqual(listed(), ["po"])
+        self.do("transfer cancel po")
+        self.assertEqual((listed(), self.levels()["A"]), ([], 10))
+
+    def test_an_existing_lot_that_differs_from_a_recalled_one_in_zeros(self):
+        self.do("stock set A 3 --lot 12", "lot put A 012 --expires none", "lot block A 12")
+        self.do("stock adjust A +2 --reason RECEIVE --lot 012")
+        self.assertEqual(self.levels("available"), {"A": 2})
 
     def test_an_import_says_that_it_reactivates(self):
         self.do("stock set A 5", "stock retire A")
