@@ -400,9 +400,8 @@ const struct subcommand report_value_subcommand = {
                "warehouses are shown separately, with their destination, and so are shortfalls. On "
                "a busy cluster, use "
                "--at to value all stock levels at the same moment.\n\n" REPORT_FILE_HELP,
-    .examples =
-        "holdfast report value --costs costs.csv --totals\n"
-        "holdfast report value --costs costs.csv --month 2026-12 --by occurred --cut-off 5d\n",
+    .examples = "holdfast report value --costs costs.csv --totals\n"
+                "holdfast report value --costs costs.csv --month 2026-12 --by occurred\n",
     .options = OPTIONS(
         TEXT_OPTION("costs", &source.path, "COSTS", 4096, "The file of unit costs",
                     .required = true),
