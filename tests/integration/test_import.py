@@ -293,17 +293,36 @@ class Platforms(ImportCase):
             ("sku,on_hand,Unit\nROPE,5,pcs\nROPE,20,m\n", ("--sum-duplicates",)),
             ("sku,warehouse,on_hand,UoM\nROPE,1,5,EA\nROPE,1,20,Metres\n", ("--sum-duplicates",)),
             ("sku,warehouse,on_hand,单位\nROPE,1,5,件\nROPE,2,20,桶\n", ("--as-of", "now")),
+            ("sku,warehouse,qty,Sales UOM,Stock UOM\nROPE,1,5,EA,EA\nROPE,2,20,EA,M\n", ()),
             ("sku,lot,expires,on_hand,unit\nROPE,A,2099-01-31,5,roll\nROPE,B,2099-01-31,20,m\n", ()),
         ):
             messages = self.assert_stops(content, 'line 3: sku "ROPE" has rows with different units', *options)
             self.assertIn("different SKUs", messages)
-            self.assertNotRegex(messages, "--map|--ignore|--sum")
+            self.assertIn("if the units are equal, use --ignore", messages)
+            self.assertNotRegex(messages, "--map|--sum")
         rows = "A,1,5,pcs,\nA,2,1,EA,\nA,3,2,,\nA,4,7,m,2026-01-01\nB,1,20,m,\n"
         self.assert_imports("sku,warehouse,on_hand,Unit,deleted_at\n" + rows, {"A": 5, "A@2": 1, "A@3": 2, "B": 20})
         stores = "sku,on_hand,Unit\nC,1,North\nC,2,South\n"
         self.assert_stops(stores, '--map warehouse="Unit"', "--sum-duplicates")
         sized = "sku,on_hand,Unit\nD,5,pcs\nD,20,m\n"
         self.assert_imports(sized, {"D-pcs": 5, "D-m": 20}, "--map", "sku=sku+Unit")
+
+    def test_only_known_units_differ(self) -> None:
+        pairs = [("pcs", other) for other in ("-", "N/A", "Nos", "Stck")]
+        pairs += [("EA", "Item"), ("Units", "Unit(s)"), ("pr", "pair")]
+        rows = "".join(f"S{n},1,5,{first}\nS{n},2,0,{second}\n" for n, (first, second) in enumerate(pairs))
+        levels = {f"S{n}{place}": units for n in range(len(pairs)) for place, units in (("", 5), ("@2", 0))}
+        self.assert_imports("sku,warehouse,qty,Unit\n" + rows, levels, "--as-of", "now")
+        self.load("order_id,sku,quantity,Unit\no1,S0,1,pcs\no2,S0,2,Nos\n")
+        self.assertEqual(self.levels("available")["S0"], 2)
+        content = "sku,warehouse,qty,Unit\nA,1,0,-\nA,2,5,pcs\nA,3,2,set\n"
+        self.assert_stops(content, '"set" here and "pcs" in line 3')
+        self.assert_imports(content, {"A": 0, "A@2": 5, "A@3": 2}, "--ignore", "Unit")
+
+    def test_a_purchase_or_sales_unit_is_not_the_unit_of_the_quantity(self) -> None:
+        for sku, heading in (("A", "Purchase UOM"), ("B", "Sales Unit"), ("C", "Sales UOM")):
+            content = f"sku,warehouse,qty,{heading},Stock UOM\n{sku},1,10,BOX,EA\n{sku},2,5,CASE,EA\n"
+            self.assert_imports(content, {sku: 10, f"{sku}@2": 5})
 
     def test_magento(self) -> None:
         sources = "source_code,sku,status,quantity\nnorth,MUG,1,12.0000\nsouth,MUG,0,7.0000\n"
