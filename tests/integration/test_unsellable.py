@@ -46,6 +46,10 @@ class Files(FeedCase):
             self.assert_stops(content, "to sell them, use --ignore")
             self.assert_imports(content, {sku: 10}, "--ignore", flag)
 
+    def test_a_quantity_in_stock_is_no_flag(self):
+        content = "sku,on_hand,reserved,in_stock\nA,10,0,10\nB,4,4,0\n"
+        self.assert_imports(content, {"A": 10, "B": 4})
+
     def test_units_that_the_ledger_withholds_are_no_reason_to_stop(self):
         self.load("sku,lot,expires,on_hand\nMILK,L1,2020-01-31,4\nMILK,L2,2099-01-31,6\nMUG,,,9\n")
         self.stock("mark", "MUG", 4, "--as", "damaged")

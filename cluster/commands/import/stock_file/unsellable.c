@@ -60,7 +60,8 @@ static enum unsellable_cause cause_of(const struct stock_reader *reader, struct 
     if (is_unread_lot(reader, heading)) {
         return UNSELLABLE_BLOCKED_LOT;
     }
-    if (column_matches(heading, COLUMN_NAMES("isinstock", "instock", "instock[?]"))) {
+    /* Magento's and WooCommerce's flags. A plain "in_stock" is often a quantity. */
+    if (column_matches(heading, COLUMN_NAMES("isinstock", "instock[?]"))) {
         return UNSELLABLE_OUT_OF_STOCK;
     }
     if (is_status_of_units(heading)) {
