@@ -193,7 +193,6 @@ class Edits(FeedCase):
             ({"sku": "MUG"}, {"available": 45}),
             ({"sku": "MUG"}, {"available": 0, "low_stock_threshold": 3}),
             ({"sku": "MUG"}, {"available": "sold out"}),
-            ({"sku": "MUG"}, {"available": 5, "sku": "JUG", "version": ""}),
             ({"sku": "POT"}, {"available": 5}),
             ({"lot": "L2"}, {"available": 7}),
         ):
@@ -204,6 +203,18 @@ class Edits(FeedCase):
             self.assertIn("edit the column on_hand", self.load(content, status=REFUSED))
         self.load(edited(export, {"sku": "MUG"}, available=45), "--as-of", "now", "--complete", status=REFUSED)
         self.assertEqual(self.json_lines("stock", "history"), before)
+
+    def test_available_is_not_compared_in_a_copied_row(self):
+        export = self.export()
+        for cells, level in (({"warehouse": 2}, "MUG@2"), ({"sku": "JUG"}, "JUG")):
+            content = edited(export, {"sku": "MUG"}, version="", available=0, **cells)
+            self.assert_imports(content, {level: 40}, "--overwrite")
+
+    def test_a_zero_in_the_empty_available_of_a_lot_is_no_edit(self):
+        self.load(MILK)
+        content = edited(self.export(), {"available": ""}, available=0)
+        for each in (content, re.sub(r"&available=\d+", "", content)):
+            self.assertEqual(self.agreed(each, "--overwrite"), {"unchanged": 4})
 
     def test_available_may_follow_another_edit(self):
         self.stock("set", "BIG", 1200)

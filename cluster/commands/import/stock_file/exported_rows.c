@@ -106,9 +106,9 @@ static bool has_edited_available(struct stock_reader *reader)
         return false;
     }
     struct bytes text = table_file_text_at(reader->file, reader->available_position);
-    /* The row of a lot is exported with an empty cell. */
-    return text.len > 0 &&
-           (cell->has_available ? !shows_number(text, cell->available) : cell->lot.len > 0);
+    /* The row of a lot is exported with an empty cell, which is equivalent to 0. */
+    return text.len > 0 && (cell->has_available || cell->lot.len > 0) &&
+           !shows_number(text, cell->has_available ? cell->available : 0);
 }
 
 static bool has_edited_units(const struct stock_reader *reader, const struct stock_row *row,
@@ -233,7 +233,8 @@ void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t 
     } else if (!list->is_feed && table_file_text(reader->file, STOCK_RETIRED).len == 0) {
         row->retired = level.retired; /* the console's exports have no such column */
     }
-    level.has_edited_available = fault < EXPORTED_ALTERED_SKU && has_edited_available(reader);
+    /* A copied row has no exported value of its own to compare with. */
+    level.has_edited_available = level.fault == EXPORTED_INTACT && has_edited_available(reader);
     level.has_edited_units = edits_units || level.fault == EXPORTED_OTHER_LOT;
     set_exported(list, row, &level);
 }
