@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <strings.h>
+#include <time.h>
 
 #include "base/limits.h"
 #include "table_columns.h"
@@ -33,6 +34,7 @@ constexpr double EXPONENT_ERROR = 0.01;
 struct number {
     double magnitude;
     bool has_exponent;
+    bool is_plain; /* has no exponent, currency, percent sign or thousands separator */
 };
 
 /* Returns false unless the whole id is a number, which may be a price or a percentage. */
@@ -48,7 +50,9 @@ static bool parse_number(struct bytes id, bool has_decimal_comma, struct number 
     }
     text[len] = '\0';
     char *end;
-    *number = (struct number){fabs(strtod(text, &end)), strpbrk(text, "eE") != nullptr};
+    bool has_exponent = strpbrk(text, "eE") != nullptr;
+    *number =
+        (struct number){fabs(strtod(text, &end)), has_exponent, !has_exponent && len == id.len};
     return end > text && *end == '\0' && strspn(text, "0123456789.+-eE") == len;
 }
 
@@ -59,6 +63,9 @@ static bool is_same_number(struct bytes id, struct bytes original, bool has_deci
     if (!parse_number(id, has_decimal_comma, &shown) ||
         !parse_number(original, has_decimal_comma, &exact)) {
         return false;
+    }
+    if (shown.is_plain && exact.is_plain && id.len > original.len) {
+        return false; /* only a number format adds zeros */
     }
     /* Lost digits are shown as zeros. Any other long number is a neighbor of the original. */
     bool may_be_rounded = id.data[id.len - 1] == '0';
@@ -73,12 +80,17 @@ static bool is_same_number(struct bytes id, struct bytes original, bool has_deci
 
 constexpr size_t FIELDS_MAX = 6;
 constexpr int MONTHS = 12;
+constexpr int DAYS_MAX = 31;
 constexpr int FIRST_YEAR = 1900;
+constexpr int FIRST_CURRENT_YEAR = 25; /* of the century */
+constexpr time_t DAY_NUMBER_OF_1970 = 25'569;
+constexpr time_t DAY_SECONDS = 86'400;
 
-/* The numbers of a date or a time. Their order depends on the locale, and is ignored. */
+/* The numbers of a date or a time. Their order depends on the locale. */
 struct fields {
     int each[FIELDS_MAX];
     size_t count;
+    bool has_words;
 };
 
 /* Returns the number of the month whose name begins with the word, or 0. */
@@ -124,12 +136,13 @@ static struct bytes first_token(struct bytes text)
     return bytes_of(text.data, len);
 }
 
-static bool is_separator(struct bytes token)
+static bool is_separator(struct bytes token, struct bytes rest)
 {
-    return is_letter(token.data[0])
-               ? column_matches(token,
-                                COLUMN_NAMES("t", "am", "pm", "年", "月", "日", "년", "월", "일"))
-               : strchr(" -/.,:", token.data[0]) != nullptr;
+    if (!is_letter(token.data[0])) {
+        return strchr(" -/.,:", token.data[0]) != nullptr;
+    }
+    return column_matches(token, COLUMN_NAMES("am", "pm", "年", "月", "日", "년", "월", "일")) ||
+           (column_is_named(token, "t") && rest.len > 0);
 }
 
 /* Returns the token as a field of a date, or -1. */
@@ -153,7 +166,8 @@ static bool parse_date(struct bytes id, struct fields *fields)
     while (id.len > 0) {
         struct bytes token = first_token(id);
         id = bytes_of(id.data + token.len, id.len - token.len);
-        if (is_separator(token)) {
+        fields->has_words = fields->has_words || is_letter(token.data[0]);
+        if (is_separator(token, id)) {
             continue;
         }
         int field = field_of(token);
@@ -180,23 +194,67 @@ static bool take_field(struct fields *fields, int field)
 }
 
 /* Without its format, a date is shown as a number of days since 1900. */
-static bool is_day_number(struct bytes id)
+static bool parse_day_number(struct bytes id, struct fields *fields)
 {
-    return isdigit(id.data[0]) && first_token(id).len == id.len && id.len == strlen("46366");
+    if (id.len != strlen("46366") || !isdigit(id.data[0]) || first_token(id).len != id.len) {
+        return false;
+    }
+    time_t days = 0;
+    for (size_t i = 0; i < id.len; i++) {
+        days = days * 10 + (id.data[i] - '0');
+    }
+    time_t seconds = (days - DAY_NUMBER_OF_1970) * DAY_SECONDS;
+    struct tm date;
+    if (gmtime_r(&seconds, &date) == nullptr) {
+        return false;
+    }
+    *fields = (struct fields){.each = {FIRST_YEAR + date.tm_year, date.tm_mon + 1, date.tm_mday},
+                              .count = 3};
+    return true;
+}
+
+/* A spreadsheet reorders a date only if it names the month or shows a year. The year is first with
+ * four digits, or last with at least two. */
+static bool is_date_format(struct bytes id, const struct fields *shown,
+                           const struct fields *entered)
+{
+    if (shown->count == 2) {
+        return shown->has_words || shown->each[0] == entered->each[0];
+    }
+    return shown->each[0] >= FIRST_YEAR || !isdigit(id.data[id.len - 1]) ||
+           isdigit(id.data[id.len - 2]);
+}
+
+/* A spreadsheet completes two fields with the first day of the month or with the current year, and
+ * a time with zeros. */
+static bool is_completion(const struct fields *added, const struct fields *entered)
+{
+    bool is_complete = entered->count > 2;
+    bool has_year = entered->each[0] > DAYS_MAX || entered->each[1] > DAYS_MAX;
+    for (size_t i = 0; i < added->count; i++) {
+        int field = added->each[i];
+        if (field == 0) {
+            continue;
+        }
+        if (is_complete || (field != 1 && (has_year || field % 100 < FIRST_CURRENT_YEAR))) {
+            return false;
+        }
+        is_complete = true;
+    }
+    return true;
 }
 
 static bool is_same_date(struct bytes id, struct bytes original)
 {
     struct fields entered;
     struct fields shown;
-    if (!parse_date(original, &entered)) {
-        return false;
-    }
-    bool is_same = parse_date(id, &shown);
+    bool is_same = parse_date(original, &entered) &&
+                   (parse_day_number(id, &shown) ||
+                    (parse_date(id, &shown) && is_date_format(id, &shown, &entered)));
     for (size_t i = 0; is_same && i < entered.count; i++) {
         is_same = take_field(&shown, entered.each[i]);
     }
-    return is_same || is_day_number(id);
+    return is_same && is_completion(&shown, &entered);
 }
 
 bool id_is_altered_form(struct bytes id, struct bytes original)
