@@ -75,13 +75,13 @@ async function planDelivery(editor, data) {
   const levels = await levelsNow(lines);
   const unknown = lines.filter((_, i) => levels[i] === undefined).map(({ sku }) => sku);
   const closed = await receivedBefore(transferId);
-  const isInstalment = closed?.fromOutside === true && closed.toWarehouse === toWarehouse;
+  const isInstallment = closed?.fromOutside === true && closed.toWarehouse === toWarehouse;
   const reused = reusedIdCaution(closed);
   const request = {
     transferId,
     toWarehouse,
     fromOutside: true,
-    reuseId: newFlag(isInstalment),
+    reuseId: newFlag(isInstallment),
     expectedAt: timeOf(data, "expected"),
     lines: at(lines, 0),
   };
@@ -89,7 +89,7 @@ async function planDelivery(editor, data) {
     steps: [{ method: "ShipTransfer", request }],
     basis: String(reused),
     doubts: [
-      isInstalment && `${reused} Confirm only if this is a further instalment.`,
+      isInstallment && `${reused} Confirm only if this is a further installment.`,
       ...(await Promise.all(unknown.slice(0, MAX_QUESTIONED).map(skuDoubt))),
     ],
     words: `Expect ${counted(unitsOf(lines), "unit")}`,
@@ -98,7 +98,7 @@ async function planDelivery(editor, data) {
       unknown.length > 0 &&
         `Not yet stocked${inWarehouse(toWarehouse)}, and added by this delivery: ${unknown.map(nameText).join(", ")}.`,
       await retiredCaution(lines),
-      !isInstalment && reused,
+      !isInstallment && reused,
     ],
     done: () => ["Delivery ", transferLink(transferId), " is expected."],
     ...duplicateId(transferId),

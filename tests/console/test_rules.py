@@ -14,7 +14,7 @@ setUpModule = test_files.setUpModule  # noqa: N816
 # How the console words each refusal.
 REFUSALS = {
     "This order has shipped": "ORDER_CONFLICT",
-    "Confirm only if this is a further instalment": "ALREADY_EXISTS",
+    "Confirm only if this is a further installment": "ALREADY_EXISTS",
     "resembles the recalled lot": "LOT_CONFLICT",
 }
 
@@ -59,7 +59,7 @@ class Console(Exporting):
         if message := self.page.run(told):
             return self.refusal(message)
         if confirms:
-            self.inspect("instalment")
+            self.inspect("installment")
             self.user.tick("dialog [name=isChecked]")
         if not self.page.run("document.querySelector('dialog .preview').checkValidity()"):
             return self.refusal(self.page.text("dialog .doubts"))

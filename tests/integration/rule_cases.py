@@ -127,7 +127,7 @@ def deliveries(prefix: str) -> list[Case]:
 
     return [
         case("twice", "ReceiveTransfer", lambda c, _: [refused(c.expect(50), "ALREADY_EXISTS")], {1: Level(50, 50)}),
-        case("instalment", "ReceiveTransfer", lambda c, end: [c.expect(20, reuse_id=True), end], {1: Level(70, 70)}),
+        case("installment", "ReceiveTransfer", lambda c, end: [c.expect(20, reuse_id=True), end], {1: Level(70, 70)}),
         case(
             "elsewhere", "ReceiveTransfer", lambda c, end: [c.expect(20, 2), end], {1: Level(50, 50), 2: Level(20, 20)}
         ),
