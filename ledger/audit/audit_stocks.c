@@ -378,12 +378,18 @@ static void check_dated(struct audit_run *run, struct level_totals *total, struc
 static void check_report_times(struct audit_run *run, struct stock_key level, uint64_t index,
                                const struct history_record *row)
 {
-    int64_t latest_ms = larger(row->report_ms, row->details.last_count_ms);
-    bool uses_any = latest_ms != 0 || (row->op == HISTORY_LOST && row->origin != ORIGIN_UNKNOWN);
+    const struct signed_details *details = &row->details;
+    int64_t latest_ms = larger(larger(row->report_ms, details->last_count_ms), details->basis_ms);
+    bool uses_any = (latest_ms | details->basis_terms.net_of | details->terms.net_of) != 0 ||
+                    (row->op == HISTORY_LOST && row->origin != ORIGIN_UNKNOWN);
     bool is_destroyed = row->op == HISTORY_RETURN || row->op == HISTORY_TRANSFER_IN ||
                         row->op == HISTORY_WRITE_OFF || row->op == HISTORY_LOST;
     bool may_have_time = row->op == HISTORY_CORRECTION || (is_destroyed && row->occurred_ms == 0);
-    if (latest_ms > row->time_ms || (row->report_ms != 0 && !may_have_time) ||
+    bool is_observation = row->op == HISTORY_SET || row->op == HISTORY_COUNT;
+    bool has_valid_terms = (details->terms.net_of == 0 || is_observation) &&
+                           (details->basis_ms == 0 || (!history_op_is_correction(row->op) &&
+                                                       details->basis_ms >= row->occurred_ms));
+    if (latest_ms > row->time_ms || !has_valid_terms || (row->report_ms != 0 && !may_have_time) ||
         (uses_any && run->has_clock &&
          !version_has(run->clock.ledger_version, FEATURE_REPORT_TIMES))) {
         audit_violation(run,

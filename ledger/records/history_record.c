@@ -147,11 +147,25 @@ static const struct sparse_number numbers[] = {
     {AT(report_ms), 0, LIMIT_DUE_MS},
 };
 
+static_assert(STOCK_MARK_COUNT == 2, "append the stated_ms of a new mark to `details`");
+
 static const struct sparse_number details[] = {
     QUANTITY(details.shortfall_before),
     QUANTITY(details.shortfall_after),
     {AT(details.previous_basis_ms), 0, LIMIT_DUE_MS},
     {AT(details.last_count_ms), 0, LIMIT_DUE_MS},
+    {AT(details.basis_ms), 0, LIMIT_DUE_MS},
+    {AT(details.basis_terms.net_of), 0, NET_OF_ALL},
+    {AT(details.basis_terms.orders_until_ms), 0, LIMIT_TIME_MS},
+    {AT(details.basis_terms.stated_ms[STOCK_MARK_damaged]), 0, LIMIT_TIME_MS},
+    {AT(details.basis_terms.stated_ms[STOCK_MARK_inspection]), 0, LIMIT_TIME_MS},
+    {AT(details.basis_terms.guesses), 0, NET_GUESSES_ALL},
+    {AT(details.terms.net_of), 0, NET_OF_ALL},
+    {AT(details.terms.orders_until_ms), 0, LIMIT_TIME_MS},
+    {AT(details.terms.stated_ms[STOCK_MARK_damaged]), 0, LIMIT_TIME_MS},
+    {AT(details.terms.stated_ms[STOCK_MARK_inspection]), 0, LIMIT_TIME_MS},
+    {AT(details.terms.guesses), 0, NET_GUESSES_ALL},
+    {AT(details.moves_blocked_lot), 0, 1},
 };
 
 static const size_t texts[] = {

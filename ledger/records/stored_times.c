@@ -76,6 +76,15 @@ void stored_stock_encode(const struct time_record *times, struct buffer *out,
     stock_record_encode(out, &stored);
 }
 
+static void convert_terms(const struct time_record *times, conversion convert,
+                          struct net_terms *terms)
+{
+    terms->orders_until_ms = convert(times, terms->orders_until_ms);
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        terms->stated_ms[i] = convert(times, terms->stated_ms[i]);
+    }
+}
+
 static void convert_history(const struct time_record *times, conversion convert,
                             struct history_record *record)
 {
@@ -83,6 +92,9 @@ static void convert_history(const struct time_record *times, conversion convert,
     record->occurred_ms = convert(times, record->occurred_ms);
     record->details.previous_basis_ms = convert(times, record->details.previous_basis_ms);
     record->details.last_count_ms = convert(times, record->details.last_count_ms);
+    record->details.basis_ms = convert(times, record->details.basis_ms);
+    convert_terms(times, convert, &record->details.basis_terms);
+    convert_terms(times, convert, &record->details.terms);
     record->confirmed_ms = convert(times, record->confirmed_ms);
     record->report_ms = convert(times, record->report_ms);
 }

@@ -163,6 +163,17 @@ bool model_order_record_equal(const struct order_record *a, const struct order_r
     return true;
 }
 
+static bool terms_equal(const struct net_terms *a, const struct net_terms *b,
+                        struct error *difference)
+{
+    return same_signed("net_of", a->net_of, b->net_of, difference) &&
+           same_signed("orders_until_ms", a->orders_until_ms, b->orders_until_ms, difference) &&
+           same_signed("stated_ms", a->stated_ms[DAMAGED], b->stated_ms[DAMAGED], difference) &&
+           same_signed("stated_ms", a->stated_ms[INSPECTION], b->stated_ms[INSPECTION],
+                       difference) &&
+           same_signed("guesses", a->guesses, b->guesses, difference);
+}
+
 static bool history_row_equal(const struct history_record *a, const struct history_record *b,
                               struct error *difference)
 {
@@ -199,6 +210,11 @@ static bool history_row_equal(const struct history_record *a, const struct histo
                        b->details.previous_basis_ms, difference) &&
            same_signed("last_count_ms", a->details.last_count_ms, b->details.last_count_ms,
                        difference) &&
+           same_signed("basis_ms", a->details.basis_ms, b->details.basis_ms, difference) &&
+           terms_equal(&a->details.basis_terms, &b->details.basis_terms, difference) &&
+           terms_equal(&a->details.terms, &b->details.terms, difference) &&
+           same_signed("moves_blocked_lot", a->details.moves_blocked_lot,
+                       b->details.moves_blocked_lot, difference) &&
            same_signed("report_ms", a->report_ms, b->report_ms, difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
            lots_equal(a->lots, b->lots, difference) &&

@@ -448,8 +448,12 @@ static void undo_level(struct model *model, const struct ledger_command *command
     struct stock_record wanted = withdrawn.stock;
     struct moved by = withdrawn.by;
     by.occurred_ms = model->time_ms;
-    by.details = (struct signed_details){true, before.observed.shortfall, wanted.observed.shortfall,
-                                         stock_basis_ms(&wanted), wanted.observed.last_count_ms};
+    by.details = (struct signed_details){.is_stored = true,
+                                         .shortfall_before = before.observed.shortfall,
+                                         .shortfall_after = wanted.observed.shortfall,
+                                         .previous_basis_ms = stock_basis_ms(&wanted),
+                                         .last_count_ms = wanted.observed.last_count_ms,
+                                         .basis_terms = sightings_terms(model, &wanted.observed)};
     bool corrects =
         balance_has_row(by) || (model_version(model) >= 7 && details_change_shortfall(&by.details));
     bool retires = wanted.retired != before.retired;

@@ -139,14 +139,27 @@ void movements_write(struct model *model, const struct booking *booking, struct 
         booking->by,
         balance_add(outcome->shown, -1, balance_add(start, 1, booking->by)),
     };
+    bool names_basis = model_version(model) >= 8 && first_to_see(&now, outcome) != 0;
+    bool moves_blocked_lot = names_basis && lots_moves_blocked(model, booking, outcome->time_ms);
     rows[booking->by.on_hand < 0 ? 0 : 2].lots = lots_move(model, booking, outcome);
-    if (rows[0].on_hand + rows[2].on_hand != 0 ||
+    if (names_basis || rows[0].on_hand + rows[2].on_hand != 0 ||
         now.observed.shortfall != outcome->observed.shortfall) {
         bool names_observation = model_version(model) >= 8 && outcome->time_ms < model->time_ms;
         rows[1].details = (struct signed_details){
-            true, now.observed.shortfall, outcome->observed.shortfall,
-            names_observation ? greater(first_to_see(&now, outcome), NEVER_OBSERVED_MS) : 0,
-            now.observed.last_count_ms};
+            .is_stored = true,
+            .shortfall_before = now.observed.shortfall,
+            .shortfall_after = outcome->observed.shortfall,
+            .previous_basis_ms =
+                names_observation ? greater(first_to_see(&now, outcome), NEVER_OBSERVED_MS) : 0,
+            .last_count_ms = now.observed.last_count_ms};
+    }
+    if (names_basis) {
+        struct stock_record after = now;
+        after.observed = outcome->observed;
+        rows[1].details.basis_ms = stock_basis_ms(&after);
+        rows[1].details.basis_terms = sightings_terms(model, &after.observed);
+        rows[1].details.basis_terms.guesses |= sightings_terms(model, &now.observed).guesses;
+        rows[1].details.moves_blocked_lot = moves_blocked_lot;
     }
     rows[0].report_ms = rows[2].report_ms = first_to_see(&now, outcome);
     int last = balance_has_row(rows[2]) ? 2 : 1;

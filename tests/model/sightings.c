@@ -213,15 +213,43 @@ static bool is_plain(const struct stock_observed *observed)
     return memcmp(observed, &plain, sizeof plain) == 0;
 }
 
+struct net_terms sightings_terms(const struct model *model, const struct stock_observed *observed)
+{
+    if (model_version(model) < 8) {
+        return (struct net_terms){};
+    }
+    const struct mark_state *marks = observed->marks;
+    bool adds_marks = (observed->net_of & NET_OF_UNSELLABLE) != 0;
+    bool are_marks_reported = marks[DAMAGED].hidden == 0 && marks[INSPECTION].hidden == 0 &&
+                              marks[DAMAGED].assumed == 0 && marks[INSPECTION].assumed == 0;
+    return (struct net_terms){
+        .net_of = observed->net_of,
+        .orders_until_ms =
+            (observed->net_of & NET_OF_CONFIRMED) != 0 ? observed->orders_until_ms : 0,
+        .stated_ms = {adds_marks * marks[DAMAGED].stated_ms,
+                      adds_marks * marks[INSPECTION].stated_ms},
+        .guesses = (adds_marks && !are_marks_reported ? NET_ASSUMED_MARKS : 0) |
+                   (adds_marks && observed->overlap_units != 0 ? NET_GUESSED_OVERLAP : 0)};
+}
+
 static void book(struct model *model, const struct ledger_command *command, struct bytes sku,
                  uint32_t warehouse, const struct sighting *sighting, const struct plan *plan)
 {
     struct stock *stock = state_stock(model, sku, warehouse);
     struct stock_record now = state_record(model, sku, warehouse);
     bool is_count = command->kind == LEDGER_POST_COUNT;
-    const struct signed_details details = {
-        true, now.observed.shortfall, plan->balance.observed.shortfall,
-        stock != NULL ? stock_basis_ms(&now) : 0, now.observed.last_count_ms};
+    struct stock_observed own = plan->balance.observed;
+    own.net_of = sighting->net_of;
+    own.orders_until_ms = sighting->orders_until_ms;
+    own.overlap_units = sighting->overlap_units;
+    const struct signed_details details = {.is_stored = true,
+                                           .shortfall_before = now.observed.shortfall,
+                                           .shortfall_after = plan->balance.observed.shortfall,
+                                           .previous_basis_ms =
+                                               stock != NULL ? stock_basis_ms(&now) : 0,
+                                           .last_count_ms = now.observed.last_count_ms,
+                                           .basis_terms = sightings_terms(model, &now.observed),
+                                           .terms = sightings_terms(model, &own)};
     bool has_row = stock == NULL || balance_has_row(plan->change) ||
                    (model_version(model) >= 7 && details_change_shortfall(&details));
     bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;

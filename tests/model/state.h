@@ -1037,6 +1037,8 @@ int64_t sightings_post_count(struct model *model, const struct ledger_command *c
 /* Is the observation refused, because it falls between too many sales and their returns? */
 bool sightings_splits_returns(struct model *model, const struct stock *stock,
                               const struct sighting *sighting);
+/* Returns what a history row stores about the units that an observation left out. */
+struct net_terms sightings_terms(const struct model *model, const struct stock_observed *observed);
 /* A report of that time was dropped because of a newer one. */
 void sightings_note_stale(struct model *model, struct bytes sku, uint32_t warehouse,
                           int64_t time_ms);

@@ -267,6 +267,13 @@ static void fix_change(const struct leap *rewind, struct change *change)
     fix(rewind, &change->row.confirmed_ms);
     fix(rewind, &change->row.details.previous_basis_ms);
     fix(rewind, &change->row.details.last_count_ms);
+    fix(rewind, &change->row.details.basis_ms);
+    struct net_terms *terms[] = {&change->row.details.basis_terms, &change->row.details.terms};
+    for (int i = 0; i < 2; i++) {
+        fix(rewind, &terms[i]->orders_until_ms);
+        fix(rewind, &terms[i]->stated_ms[DAMAGED]);
+        fix(rewind, &terms[i]->stated_ms[INSPECTION]);
+    }
     fix(rewind, &change->row.report_ms);
     fix_stock(rewind, &change->after);
 }

@@ -222,6 +222,19 @@ int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *pos
     return units;
 }
 
+bool ledger_moves_blocked_lot(struct ledger *ledger, const struct posting *posting, int64_t time_ms)
+{
+    struct lot_units change;
+    for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
+        struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+        if (lot_was_blocked_since(ledger, lots, level_lots_get(ledger, lots, change.lot),
+                                  time_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
                          struct movement_plan *plan, struct signed_stock *moved)
 {

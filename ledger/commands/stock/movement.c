@@ -194,6 +194,9 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
         quantities_subtract(plan->after, quantities_add(start, posting->change));
     int64_t time_ms = plan->movement.time_ms;
     struct posting row = *posting;
+    int64_t observed_ms = including_observation_ms(ledger, stock, plan);
+    bool moves_blocked_lot =
+        observed_ms > NEVER_OBSERVED_MS && ledger_moves_blocked_lot(ledger, posting, time_ms);
     /* Corrections of lots go before a departure, and after an arrival. */
     struct bytes lots_before = {NULL, 0};
     struct bytes lots_after = {NULL, 0};
@@ -202,10 +205,15 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
             ledger_book_lots(ledger, posting, plan);
     }
     int64_t shortfall = stock->observed.shortfall;
-    int64_t observed_ms = including_observation_ms(ledger, stock, plan);
+    int64_t earlier_guesses = observed_net_terms(&stock->observed).guesses;
     stock->observed = plan->observed;
-    const struct signed_details details =
-        ledger_signed_details(ledger, stock, shortfall, observed_ms);
+    struct signed_details details = ledger_signed_details(ledger, stock, shortfall, observed_ms);
+    if (observed_ms > NEVER_OBSERVED_MS) {
+        details.basis_ms = stock_basis_ms(stock);
+        details.basis_terms = observed_net_terms(&stock->observed);
+        details.basis_terms.guesses |= earlier_guesses;
+        details.moves_blocked_lot = moves_blocked_lot;
+    }
     bool is_corrected = plan->after.on_hand != before.on_hand + posting->change.on_hand;
 
     row.more_follows = true;
@@ -218,7 +226,8 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
      * RESERVE row always gets that field. */
     bool restores_hold = posting->op == HISTORY_RESERVE;
     row.occurred_ms = plan->movement.is_late || restores_hold ? time_ms : 0;
-    row.details = is_corrected || details_change_shortfall(&details) ? &details : NULL;
+    bool has_details = is_corrected || details_change_shortfall(&details) || details.basis_ms != 0;
+    row.details = has_details ? &details : nullptr;
     ledger_apply_posting(ledger, &row);
     write_correction(ledger, *posting, final_correction, lots_after, time_ms, observed_ms);
 

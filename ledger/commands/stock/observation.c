@@ -141,6 +141,16 @@ static bool can_omit_observed_state(const struct ledger *ledger,
            !observed_has_extension(observed);
 }
 
+/* `observed` has the marks after the observation, which need not have become its basis. */
+static struct net_terms net_terms_of(const struct observation *observation,
+                                     struct stock_observed observed)
+{
+    observed.net_of = observation->net_of;
+    observed.orders_until_ms = observation->orders_until_ms;
+    observed.overlap_units = observation->overlap_units;
+    return observed_net_terms(&observed);
+}
+
 void ledger_observe(struct ledger *ledger, const struct observation *observation,
                     struct posting correction)
 {
@@ -154,6 +164,7 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     correction.lots = observation->lot_changes;
     int64_t shortfall = stock->observed.shortfall;
     int64_t basis_ms = slot->found ? stock_basis_ms(stock) : 0;
+    const struct net_terms basis_terms = observed_net_terms(&stock->observed);
     bool is_unchanged_feed_row =
         observation->is_feed && slot->found && !observation_changes(observation);
     if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
@@ -163,7 +174,11 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
         stock->observed = next_observed_state(ledger, stock, observation, is_unchanged_feed_row);
         correction.occurred_ms = observation->time_ms;
     }
-    const struct signed_details details = ledger_signed_details(ledger, stock, shortfall, basis_ms);
+    struct signed_details details = ledger_signed_details(ledger, stock, shortfall, basis_ms);
+    if (ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        details.basis_terms = basis_terms;
+        details.terms = net_terms_of(observation, stock->observed);
+    }
     correction.details = &details;
     bool needs_history_row = !quantities_are_zero(correction.change) || correction.lots.len != 0 ||
                              !slot->found || details_change_shortfall(&details);

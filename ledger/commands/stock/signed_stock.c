@@ -185,6 +185,36 @@ static int64_t change_of_added_units(const struct stock_observed *observed, int6
     return change;
 }
 
+struct net_terms observed_net_terms(const struct stock_observed *observed)
+{
+    struct net_terms terms = {.net_of = observed->net_of};
+    if ((observed->net_of & NET_OF_CONFIRMED) != 0) {
+        terms.orders_until_ms = observed->orders_until_ms;
+    }
+    if ((observed->net_of & NET_OF_UNSELLABLE) != 0) {
+        terms.guesses = observed->overlap_units != 0 ? NET_GUESSED_OVERLAP : 0;
+        for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+            const struct mark_state *mark = &observed->marks[i];
+            terms.stated_ms[i] = mark->stated_ms;
+            terms.guesses |= (mark->hidden | mark->assumed) != 0 ? NET_ASSUMED_MARKS : 0;
+        }
+    }
+    return terms;
+}
+
+int64_t net_terms_revision(const struct net_terms *terms, int64_t observed_ms,
+                           const struct movement *movement)
+{
+    const struct stock_observed observed = {.net_of = terms->net_of,
+                                            .orders_until_ms = terms->orders_until_ms};
+    struct stock_quantities change = movement->change;
+    int64_t marked = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        marked += movement->time_ms > terms->stated_ms[i] ? *quantities_mark(&change, i) : 0;
+    }
+    return change_of_added_units(&observed, observed_ms, movement, marked);
+}
+
 struct movement_effect signed_stock_move(struct signed_stock *stock,
                                          const struct movement *movement)
 {

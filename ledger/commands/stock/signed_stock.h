@@ -76,6 +76,13 @@ struct signed_stock signed_stock_of(const struct stock_record *stock);
 struct movement_effect signed_stock_move(struct signed_stock *stock,
                                          const struct movement *movement);
 
+/* Returns the terms of the observation that on_hand is based on. */
+struct net_terms observed_net_terms(const struct stock_observed *observed);
+/* Returns how a movement that an observation included changes the units that were added to that
+ * observation. Ignores blocked lots and assumed marks. */
+int64_t net_terms_revision(const struct net_terms *terms, int64_t observed_ms,
+                           const struct movement *movement);
+
 /* Raises negative marks to 0. `net_of` has the observation's NET_OF flags, which name the kinds of
  * units that it excluded. If it excluded unsellable units, the quantity is raised by the same
  * amount as the marks. Returns the increase of the quantity. */

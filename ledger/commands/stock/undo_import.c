@@ -251,8 +251,11 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
          * have replaced another pending SetStock, which the undo cannot bring back. */
         withdrawal.is_incomplete = before.observed.stale_ms >= stock_observed_ms(&before);
     }
-    const struct signed_details details = ledger_signed_details(
+    struct signed_details details = ledger_signed_details(
         ledger, &level->record, before.observed.shortfall, stock_basis_ms(&level->record));
+    if (ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        details.basis_terms = observed_net_terms(&level->record.observed);
+    }
     bool corrects = withdrawal_corrects(&withdrawal) || details_change_shortfall(&details);
     restore_policies(undo, level, &imported);
     save_edits(undo, level, &before, corrects);

@@ -549,9 +549,26 @@ enum history_origin {
     ORIGIN_OUTSIDE,
 };
 
+enum {
+    NET_ASSUMED_MARKS = 1,   /* some marks were hidden or assumed (struct mark_state) */
+    NET_GUESSED_OVERLAP = 2, /* stock_observed.overlap_units was not 0 */
+    NET_GUESSES_ALL = 3,
+};
+
+/* Which units an observation left out, so that the ledger added them. All members are 0 if it left
+ * none out. See struct stock_observed for their meanings. */
+struct net_terms {
+    int64_t net_of;
+    int64_t orders_until_ms;
+    /* Only with NET_OF_UNSELLABLE: */
+    int64_t stated_ms[STOCK_MARK_COUNT];
+    int64_t guesses;
+};
+
 /* What the movement report needs besides on_hand. From ledger version 7 on, it is in the row of
  * each observation and undo. A movement's row has it if the shortfall changed, or on_hand changed
- * by another amount than the movement's. It then covers the corrections beside that row too. */
+ * by another amount than the movement's, and from version 8 on if an observation included it. It
+ * then covers the corrections beside that row too. */
 struct signed_details {
     bool is_stored;
     int64_t shortfall_before;
@@ -564,6 +581,13 @@ struct signed_details {
      * The observation at previous_basis_ms is a count if the two times are equal, and else a set.
      */
     int64_t last_count_ms;
+    /* From ledger version 8 on: the newest observation that included a movement, or 0. */
+    int64_t basis_ms;
+    /* Of that observation or, in the row of an observation or undo, of previous_basis_ms. */
+    struct net_terms basis_terms;
+    struct net_terms terms; /* of the row's own observation */
+    /* 1 if a movement with basis_ms has units of a lot that has been blocked since it occurred. */
+    int64_t moves_blocked_lot;
 };
 
 static inline bool details_change_shortfall(const struct signed_details *details)

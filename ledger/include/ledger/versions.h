@@ -184,6 +184,7 @@ enum ledger_feature {
     /* History rows lacked the times and origins that reports need:
      * - An undo did not store the time of the observation that it withdrew.
      * - An offset did not store which observation had included the movement.
+     * - No row stored which units an observation had left out.
      * - Units that were discarded on arrival or lost in transit dropped their occurred_at.
      * - A LOST row did not record whether its units came from outside. */
     FEATURE_REPORT_TIMES = 8,
