@@ -75,6 +75,31 @@ void observation_times_add_units(struct observation_times *times, int64_t time_m
     }
 }
 
+static void set_terms(struct observation_times *times, int64_t time_ms, struct net_terms terms)
+{
+    uint32_t at = observation_times_find(times, time_ms);
+    if (at < times->count && times->items[at].time_ms == time_ms) {
+        struct past_observation *observation = &times->items[at];
+        terms.guesses |= observation->terms.guesses;
+        observation->has_terms = true;
+        observation->terms = terms;
+    }
+}
+
+void observation_times_note_terms(struct observation_times *times, const struct history_record *row)
+{
+    const struct signed_details *details = &row->details;
+    if (details->basis_ms != 0) {
+        set_terms(times, details->basis_ms, details->basis_terms);
+    } else if (details->last_count_ms != 0 && history_op_is_correction(row->op)) {
+        set_terms(times, details->previous_basis_ms, details->basis_terms);
+        if (row->op != HISTORY_CORRECTION) {
+            set_terms(times, row->occurred_ms != 0 ? row->occurred_ms : row->time_ms,
+                      details->terms);
+        }
+    }
+}
+
 bool observation_times_pop(struct observation_times *times, int64_t after_ms,
                            struct past_observation *popped)
 {

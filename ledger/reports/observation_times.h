@@ -9,6 +9,8 @@ struct past_observation {
     int64_t time_ms;
     int64_t units;             /* its correction, and the offsets that take effect with it */
     enum movement_cause cause; /* counts or sets; offsets if the history does not show which */
+    bool has_terms;            /* a row of ledger version 8 has shown `terms` */
+    struct net_terms terms;
 };
 
 /* Initialize it to zero, and free `items`. */
@@ -40,6 +42,9 @@ void observation_times_insert_named(struct observation_times *times,
                                     const struct signed_details *details, int64_t until_ms);
 /* Adds units to the observation at exactly time_ms, if there is one. */
 void observation_times_add_units(struct observation_times *times, int64_t time_ms, int64_t units);
+/* Notes the terms that the row shows, for those of its observations that are in the list. */
+void observation_times_note_terms(struct observation_times *times,
+                                  const struct history_record *row);
 
 /* An undo can withdraw several observations, and its row has only their sum. To date each part,
  * pop those after the row's report_ms, and give the remainder to observation_times_withdraw. */

@@ -16,6 +16,7 @@
 
 #include "commands/lines.h"
 #include "commands/stock/signed_stock.h"
+#include "reports/net_revisions.h"
 #include "reports/scan.h"
 
 enum { BEFORE_ALL_MS = 0 };
@@ -131,15 +132,32 @@ static void take_change(struct occurrence *occurrence, const struct level_change
 
 /* ---- when a row takes effect ---- */
 
+/* Reverses each observation after after_ms at its own time, and adds its units to `change`. */
+static void take_over_later(struct occurrence *occurrence, int64_t after_ms,
+                            struct level_change *change)
+{
+    struct past_observation later;
+    while (observation_times_pop(&occurrence->observations, after_ms, &later)) {
+        take_change(occurrence,
+                    &(struct level_change){.time_ms = later.time_ms, .on_hand = -later.units});
+        report_add(&change->on_hand, later.units);
+    }
+}
+
 /* Records the time of an observation. Returns the time at which the replay applies the
  * observation's change of on_hand. */
-static int64_t add_observation(struct occurrence *occurrence, const struct history_record *row)
+static int64_t add_observation(struct occurrence *occurrence, const struct history_record *row,
+                               struct level_change *change)
 {
     struct observation_times *observations = &occurrence->observations;
     int64_t time_ms = history_occurred_ms(row);
+    if (row->details.last_count_ms != 0) { /* it overrules later feed rows that changed nothing */
+        take_over_later(occurrence, time_ms, change);
+    }
     observation_times_insert_named(observations, nullptr, &row->details, time_ms);
     observation_times_add(observations, time_ms, CAUSE_offsets);
-    observation_times_add_units(observations, time_ms, history_change(row).on_hand);
+    observation_times_add_units(observations, time_ms, change->on_hand);
+    observation_times_note_terms(observations, row);
     /* The observation that created the stock level gives its opening balance. */
     if (!occurrence->has_rows && row->time_ms == occurrence->stock->created_ms) {
         observations->has_opening = true;
@@ -154,15 +172,24 @@ static void withdraw_observations(struct occurrence *occurrence, const struct hi
                                   struct level_change *change)
 {
     struct observation_times *observations = &occurrence->observations;
-    int64_t after_ms = larger(undo->report_ms, undo->details.previous_basis_ms);
-    struct past_observation later;
-    while (observation_times_pop(observations, after_ms, &later)) {
-        take_change(occurrence,
-                    &(struct level_change){.time_ms = later.time_ms, .on_hand = -later.units});
-        report_add(&change->on_hand, later.units);
-    }
+    take_over_later(occurrence, larger(undo->report_ms, undo->details.previous_basis_ms), change);
     bool withdraws_opening = observation_times_withdraw(observations, undo, change->on_hand);
     change->time_ms = withdraws_opening ? BEFORE_ALL_MS : undo->report_ms;
+}
+
+/* Adds units to the correction of an observation, and returns when they take effect. */
+static int64_t add_to_observation(struct observation_times *observations, uint32_t at,
+                                  int64_t units)
+{
+    report_add(&observations->items[at].units, units);
+    return at == 0 && observations->has_opening ? BEFORE_ALL_MS : observations->items[at].time_ms;
+}
+
+static void take_revision(void *context, uint32_t at, int64_t units)
+{
+    struct occurrence *occurrence = context;
+    int64_t time_ms = add_to_observation(&occurrence->observations, at, units);
+    take_change(occurrence, &(struct level_change){.time_ms = time_ms, .on_hand = units});
 }
 
 /* Returns the time at which any other CORRECTION row takes effect.
@@ -184,9 +211,7 @@ static int64_t add_correction(struct occurrence *occurrence, const struct histor
     }
     uint32_t at = observation_times_find(observations, movement_ms);
     if (at < observations->count) {
-        report_add(&observations->items[at].units, history_change(row).on_hand);
-        return at == 0 && observations->has_opening ? BEFORE_ALL_MS
-                                                    : observations->items[at].time_ms;
+        return add_to_observation(observations, at, history_change(row).on_hand);
     }
     /* Before ledger version 8, the row does not name the observation, which has no row if it
      * corrected nothing. The stock record has the time of the newest observation, so use that time
@@ -210,9 +235,12 @@ void occurrence_add(struct occurrence *occurrence, const struct history_record *
         change.time_ms = add_correction(occurrence, row);
     } else if (history_op_is_correction(row->op)) {
         /* The other rows that correct on_hand are observations. */
-        change.time_ms = add_observation(occurrence, row);
+        change.time_ms = add_observation(occurrence, row, &change);
     } else {
         change.time_ms = history_movement_ms(row);
+    }
+    if (row->details.basis_ms != 0) {
+        net_revisions_visit(&occurrence->observations, nullptr, row, take_revision, occurrence);
     }
     occurrence->has_rows = true;
     occurrence->first_ms = smaller(occurrence->first_ms, history_occurred_ms(row));

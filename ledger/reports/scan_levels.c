@@ -314,6 +314,7 @@ static void add_movement(struct level_scan *walk, const struct history_record *r
     struct report_scan *scan = walk->scan;
     report_scan_limit(scan, scan->movements->observations.count, "observations of one stock level");
     report_scan_limit(scan, scan->movements->rowless.count, "observations of one stock level");
+    report_scan_limit(scan, scan->movements->assumed.count, "assumed marks of one stock level");
     if (!signed_history_add(scan->movements, row)) {
         end_movements(walk);
     }

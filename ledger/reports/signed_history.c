@@ -3,9 +3,11 @@
 
 #include <stdlib.h>
 
+#include "commands/stock/signed_stock.h"
 #include "numbers.h"
 #include "reports/change_dates.h"
 #include "reports/movement_summary.h"
+#include "reports/net_revisions.h"
 #include "reports/occurrence.h"
 #include "reports/scan.h"
 
@@ -13,6 +15,11 @@
 static int64_t last_observation_ms(const struct stock_record *stock)
 {
     return larger(stock_basis_ms(stock), stock->counted_ms);
+}
+
+static void want_earlier_rows(struct signed_pass *pass)
+{
+    pass->wanted_ms = smaller(pass->wanted_ms, pass->from_ms - (pass->from_ms > 0));
 }
 
 /* ---- the shortfall ---- */
@@ -163,6 +170,14 @@ static void post_at_observation(struct signed_history *history, int64_t units,
     post(history, observation->cause, units, time);
 }
 
+/* Returns whether the corrections of a movement take effect at earlier observations, and that can
+ * matter to the period. */
+static bool corrects_past(const struct signed_history *history, struct change_time time)
+{
+    return history->by_occurred && time.occurred_ms < time.booked_ms &&
+           time.booked_ms >= history->since_ms && !time.is_later;
+}
+
 /* By occurrence, an offset is a part of the first observation that included the movement. */
 static void post_offset(struct signed_history *history, int64_t units)
 {
@@ -170,13 +185,8 @@ static void post_offset(struct signed_history *history, int64_t units)
     struct observation_times *observations = &history->observations;
     const struct signed_details *details = &pass->group.details;
     const struct change_time time = pass->group.time;
-    if (!history->by_occurred || time.occurred_ms >= time.booked_ms ||
-        time.booked_ms < history->since_ms || time.is_later) {
+    if (!corrects_past(history, time)) {
         post(history, CAUSE_offsets, units, time);
-        return;
-    }
-    if (details->previous_basis_ms == NEVER_OBSERVED_MS) {
-        post(history, CAUSE_offsets, units, occurring_at(time, time.booked_ms));
         return;
     }
     if (details->previous_basis_ms == 0) { /* it precedes ledger version 8 */
@@ -193,6 +203,64 @@ static void post_offset(struct signed_history *history, int64_t units)
     }
 }
 
+/* Returns the position of the first of the consecutive observations before `end` to which the
+ * ledger added assumed marks, or `end`. */
+static uint32_t first_with_assumed_marks(const struct observation_times *observations, uint32_t end)
+{
+    while (end > 0 && (observations->items[end - 1].terms.guesses & NET_ASSUMED_MARKS) != 0) {
+        end--;
+    }
+    return end;
+}
+
+/* Removes units that an observation added for marks which the ledger had assumed before. */
+static void post_at_assuming_observation(struct signed_history *history, int64_t units)
+{
+    struct observation_times *observations = &history->observations;
+    const struct change_time time = history->pass.group.time;
+    uint32_t first = first_with_assumed_marks(observations, observations->count);
+    if (first == observations->count) {
+        mark_estimated(history, date_of(history, time), time.booked_ms);
+        post(history, CAUSE_offsets, units, occurring_at(time, time.booked_ms));
+        return;
+    }
+    struct past_observation *last = &observations->items[observations->count - 1];
+    const struct change_time observed = occurring_at(time, last->time_ms);
+    mark_estimated(history,
+                   date_of(history, occurring_at(time, observations->items[first].time_ms)),
+                   date_of(history, observed));
+    report_add(&last->units, units);
+    post(history, last->cause, units, observed);
+}
+
+/* Posts the correction of a movement that no observation included. If it takes marks that the
+ * ledger lacks, the ledger assumes them, which adds units to a figure that left marked units out.
+ * The late report of those marks removes the units again, as of the time when they were added. */
+static void post_assumed_units(struct signed_history *history, int64_t units)
+{
+    struct observation_times *assumed = &history->assumed;
+    const struct change_time time = history->pass.group.time;
+    if (units > 0) {
+        observation_times_add(assumed, time.booked_ms, CAUSE_offsets);
+        observation_times_add_units(assumed, time.booked_ms, units);
+    } else if (corrects_past(history, time)) {
+        want_earlier_rows(&history->pass);
+    }
+    for (uint32_t at = observation_times_find(assumed, time.occurred_ms);
+         at < assumed->count && units < 0; at++) {
+        struct past_observation *addition = &assumed->items[at];
+        int64_t removed = smaller(addition->units, -units);
+        post(history, CAUSE_offsets, -removed, occurring_at(time, addition->time_ms));
+        addition->units -= removed;
+        units += removed;
+    }
+    if (units < 0 && corrects_past(history, time)) {
+        post_at_assuming_observation(history, units);
+    } else {
+        post(history, CAUSE_offsets, units, occurring_at(time, time.booked_ms));
+    }
+}
+
 /* The part of the group's correction that did not go to the shortfall is an offset. */
 static void post_stated_correction(struct signed_history *history)
 {
@@ -201,15 +269,115 @@ static void post_stated_correction(struct signed_history *history)
     int64_t before = shortfall_at(group->on_hand_before, group->details.shortfall_before);
     int64_t after = shortfall_at(pass->on_hand, group->details.shortfall_after);
     int64_t offset = group->corrected;
+    report_add(&offset, group->revised);
     accept_shortfall(history, before, group->time.booked_ms, last_observation_ms(pass->stock));
     pass->shortfall = after;
     observation_times_insert_named(&history->observations, &history->rowless, &group->details,
                                    group->time.booked_ms);
     report_add(&offset, before - after);
+    /* From ledger version 8 on, the row shows whether an observation included the movement. */
+    bool is_unobserved = group->details.last_count_ms != 0 && group->details.basis_ms == 0;
     if (offset != 0) {
-        post_offset(history, offset);
+        (is_unobserved ? post_assumed_units : post_offset)(history, offset);
     }
 }
+
+/* ---- observations that left units out ---- */
+
+static void post_revision(void *context, uint32_t at, int64_t units)
+{
+    struct signed_history *history = context;
+    struct movement_group *group = &history->pass.group;
+    struct past_observation *observation = &history->observations.items[at];
+    if (!corrects_past(history, group->time)) {
+        return;
+    }
+    if (at == observation_times_find(&history->observations, group->time.occurred_ms)) {
+        report_add(&group->revised, units);
+    } else {
+        report_add(&observation->units, units);
+        post(history, observation->cause, units, occurring_at(group->time, observation->time_ms));
+    }
+}
+
+/* Takes late marks that an observation included. The ledger may have assumed them already, and
+ * added their units to an earlier figure. */
+static void doubt_assumed_units(struct signed_history *history, int64_t basis_ms)
+{
+    const struct observation_times *observations = &history->observations;
+    const struct observation_times *assumed = &history->assumed;
+    const struct change_time time = history->pass.group.time;
+    uint32_t next = observation_times_find(observations, time.occurred_ms);
+    uint32_t first = first_with_assumed_marks(observations, next);
+    bool has_additions = observation_times_find(assumed, time.occurred_ms) < assumed->count;
+    if (first < next || has_additions) {
+        int64_t first_ms = first < next ? observations->items[first].time_ms : time.occurred_ms;
+        int64_t last_ms =
+            larger(basis_ms, has_additions ? assumed->items[assumed->count - 1].time_ms : 0);
+        mark_estimated(history, date_of(history, occurring_at(time, first_ms)),
+                       date_of(history, occurring_at(time, last_ms)));
+    }
+}
+
+/* Takes a movement of the group that an observation included. */
+static void revise_observations(struct signed_history *history, const struct history_record *row)
+{
+    struct signed_pass *pass = &history->pass;
+    struct observation_times *observations = &history->observations;
+    const struct change_time time = pass->group.time;
+    int64_t basis_date_ms = date_of(history, occurring_at(time, row->details.basis_ms));
+    net_revisions_visit(observations, &history->rowless, row, post_revision, history);
+    if (pass->guessed_ms == 0 && (row->details.basis_terms.guesses & NET_GUESSED_OVERLAP) != 0) {
+        pass->guessed_ms = basis_date_ms;
+    }
+    if (!corrects_past(history, time)) {
+        return;
+    }
+    pass->wanted_ms = smaller(pass->wanted_ms, time.occurred_ms);
+    if (row->damaged_after > row->damaged_before ||
+        row->inspection_after > row->inspection_before) {
+        doubt_assumed_units(history, row->details.basis_ms);
+    }
+    uint32_t first = observation_times_find(observations, time.occurred_ms);
+    if (first < observations->count && net_revisions_are_uncertain(observations, row)) {
+        int64_t first_ms = observations->items[first].time_ms;
+        if (first == 0 && observations->has_opening && first_ms < row->details.basis_ms) {
+            first_ms = smaller(pass->first_ms, time.occurred_ms);
+        }
+        mark_estimated(history, date_of(history, occurring_at(time, first_ms)), basis_date_ms);
+    }
+}
+
+/* Takes the terms of the last observation before end_ms. If it needed no guess, it has confirmed
+ * the quantity since the last observation that has a row. */
+static void end_guess(struct signed_history *history, struct net_terms last, int64_t end_ms)
+{
+    struct signed_pass *pass = &history->pass;
+    if (history->by_occurred && (last.guesses & NET_GUESSED_OVERLAP) != 0) {
+        if (pass->observed.booked_ms == 0) {
+            want_earlier_rows(pass);
+        }
+        if (pass->guessed_ms != 0) {
+            mark_estimated(history, pass->guessed_ms, end_ms);
+        }
+    }
+    pass->guessed_ms = 0;
+}
+
+static void follow_guess(struct signed_history *history, const struct history_record *row,
+                         struct change_time time)
+{
+    const struct signed_details *details = &row->details;
+    bool is_undo = row->op == HISTORY_CORRECTION;
+    end_guess(history, is_undo ? (struct net_terms){} : details->basis_terms,
+              date_of(history, time));
+    if (((is_undo ? details->basis_terms : details->terms).guesses & NET_GUESSED_OVERLAP) != 0) {
+        history->pass.guessed_ms =
+            date_of(history, is_undo ? occurring_at(time, details->previous_basis_ms) : time);
+    }
+}
+
+/* ---- groups of movements ---- */
 
 static void end_group(struct signed_history *history)
 {
@@ -290,6 +458,9 @@ static void add_to_group(struct signed_history *history, const struct history_re
         }
         pass->group.details.shortfall_after = row->details.shortfall_after;
     }
+    if (row->details.basis_ms != 0 && history->by_occurred) {
+        revise_observations(history, row);
+    }
     if (units < 0) {
         pass->last_departure_ms = larger(pass->last_departure_ms, time.occurred_ms);
     }
@@ -352,6 +523,19 @@ static void post_dated_undo(struct signed_history *history, const struct history
     }
 }
 
+/* Reverses the units of `later` that are dated after an observation, and returns them. */
+static int64_t take_over(struct signed_history *history, struct observation_times *later,
+                         struct change_time time)
+{
+    int64_t units = 0;
+    struct past_observation popped;
+    while (observation_times_pop(later, time.occurred_ms, &popped)) {
+        post(history, popped.cause, -popped.units, occurring_at(time, popped.time_ms));
+        report_add(&units, popped.units);
+    }
+    return units;
+}
+
 /* Posts the correction of an observation or undo, and updates the list of observations. */
 static void post_observation(struct signed_history *history, const struct history_record *row,
                              int64_t units, struct change_time time)
@@ -360,6 +544,12 @@ static void post_observation(struct signed_history *history, const struct histor
     struct observation_times *observations = &history->observations;
     bool creates_level = !pass->has_rows && row->time_ms == pass->stock->created_ms;
     bool is_opening = creates_level && history->by_occurred && row->op != HISTORY_CORRECTION;
+    if (history->by_occurred && row->op != HISTORY_CORRECTION && row->details.last_count_ms != 0) {
+        /* An observation is measured against all corrections so far. That includes the revisions
+         * of later feed rows that it overrules, and the units that were assumed since its time. */
+        report_add(&units, take_over(history, observations, time));
+        report_add(&units, take_over(history, &history->assumed, time));
+    }
     if (history->by_occurred && history_is_dated_undo(row)) {
         post_dated_undo(history, row, units, time);
     } else {
@@ -372,6 +562,7 @@ static void post_observation(struct signed_history *history, const struct histor
         observation_times_add(observations, time.occurred_ms, cause_of(row));
         observation_times_add_units(observations, time.occurred_ms, units);
     }
+    observation_times_note_terms(observations, row);
     if (is_opening) {
         observations->has_opening = true;
         pass->opening_ms = time.occurred_ms;
@@ -411,6 +602,7 @@ static void add_observation(struct signed_history *history, const struct history
     int64_t units = row->on_hand_after - row->on_hand_before;
     report_add(&units, pass->shortfall - shortfall);
     post_observation(history, row, units, time);
+    follow_guess(history, row, time);
     pass->on_hand = row->on_hand_after;
     pass->shortfall = shortfall;
     pass->is_shortfall_purged = false;
@@ -431,6 +623,7 @@ void signed_history_begin(struct signed_history *history, const struct stock_rec
     movement_summary_clear(&history->summary);
     observation_times_clear(&history->observations);
     observation_times_clear(&history->rowless);
+    observation_times_clear(&history->assumed);
     history->pass = (struct signed_pass){
         .stock = stock,
         .from_ms = from_ms,
@@ -446,7 +639,7 @@ static void start_at(struct signed_history *history, int64_t on_hand)
     struct signed_pass *pass = &history->pass;
     pass->on_hand = on_hand;
     if (on_hand == 0) {
-        pass->wanted_ms = pass->from_ms - (pass->from_ms > 0);
+        want_earlier_rows(pass);
         pass->is_shortfall_purged = pass->stock->created_ms <= history->purged_ms;
     }
 }
@@ -495,6 +688,7 @@ bool signed_history_end(struct signed_history *history, int64_t *wanted_ms)
     }
     end_group(history);
     settle_shortfall(history, shortfall, INT64_MAX);
+    end_guess(history, observed_net_terms(&pass->stock->observed), INT64_MAX);
     post_opening_changes(history);
     summary->closing = pass->on_hand - shortfall;
     report_add(&summary->closing, -pass->after_period);
@@ -511,4 +705,5 @@ void signed_history_free(struct signed_history *history)
     movement_summary_clear(&history->summary);
     free(history->observations.items);
     free(history->rowless.items);
+    free(history->assumed.items);
 }

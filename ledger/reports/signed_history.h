@@ -19,6 +19,9 @@
  * changes nothing has no row at any version, and only the last of a series is known. If one of them
  * may have been the first to include a late movement, the time of the offset is unknown too.
  *
+ * A late movement also revises the observations that left units out (net_revisions.h). The summary
+ * is estimated if those revisions are uncertain, or if the ledger had to guess the added units.
+ *
  * A cut-off is applied last: each change's date is found from the true times, and then raised to
  * its own row's booking time less the cut-off. From ledger version 8 on, no date depends on the
  * stock record, or on a later row whose own date is later. Rows that are booked after the cut-off
@@ -50,6 +53,7 @@ struct movement_group {
     int64_t on_hand_before;
     int64_t moved;
     int64_t corrected;
+    int64_t revised; /* the steps at the first observation that included them (net_revisions.h) */
     struct signed_details details; /* of all its movements */
 };
 
@@ -74,6 +78,8 @@ struct signed_pass {
     struct change_time observed;
     enum movement_cause observed_cause;
     bool is_zero_since_observed;
+    /* The date since which the quantity has rested on a guessed overlap (NET_GUESSED_OVERLAP). */
+    int64_t guessed_ms;
     /* By occurrence, the observation that created the stock level, its offsets and its undo take
      * effect at first_ms, the date of the earliest change, which is known only at the end. */
     bool has_opening_changes;
@@ -95,6 +101,7 @@ struct signed_history {
     struct movement_summary summary;       /* the output; the caller may take it, and leave zeros */
     struct observation_times observations; /* the caller limits their number */
     struct observation_times rowless; /* likewise; observations without a row may precede these */
+    struct observation_times assumed; /* likewise; when assumed marks added units, and how many */
     struct signed_pass pass;          /* private */
 };
 

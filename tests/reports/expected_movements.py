@@ -18,6 +18,7 @@ class Change:
     occurred: int
     reason: str = ""
     rests_on: "Observation | None" = None  # a correction's observation
+    marked: int = 0  # the change of the damaged units
 
 
 @dataclasses.dataclass(eq=False)
@@ -26,6 +27,7 @@ class Observation:
     time: int
     units: int
     is_opening: bool
+    is_net: bool  # the damaged units were added to its figure
 
 
 class Level:
@@ -45,11 +47,19 @@ class Level:
 
     def move(self, change: Change) -> None:
         self.movements.append(change)
-        if first := next((each for each in self.observations if each.time >= change.occurred), None):
-            self.corrections.append(Change("offsets", -change.units, change.booked, first.time, rests_on=first))
+        expected = change.units  # how much more the next observation should have found
+        for each in self.observations:
+            if each.time >= change.occurred:
+                found = change.marked if each.is_net else 0
+                each.units += found
+                self.corrections.append(Change("offsets", found - expected, change.booked, each.time, rests_on=each))
+                expected = found
 
-    def observe(self, cause: str, units: int, booked: int, occurred: int) -> None:
-        observation = Observation(cause, occurred, units, is_opening=not (self.movements or self.corrections))
+    def observe(self, cause: str, units: int, booked: int, occurred: int, *, is_net: bool = False) -> None:
+        if is_net:
+            units += sum(each.marked for each in self.movements if each.occurred <= occurred)
+        is_opening = not (self.movements or self.corrections)
+        observation = Observation(cause, occurred, units, is_opening, is_net)
         difference = units - self.quantity_at(occurred)
         self.corrections.append(Change(cause, difference, booked, occurred, rests_on=observation))
         self.observations.append(observation)

@@ -84,6 +84,95 @@ class Figures(Case):
         self.assertEqual(self.quantities(30, 33), [10, 7])
         self.assertEqual(self.row(0, 30, **OCCURRED)["counts"], 2)
 
+    def test_late_damage_revises_only_the_figures_that_left_it_out(self):
+        net, whole = "set A 8 net-unsellable", "set A 10"
+        stated = "set A 8 net-unsellable damaged=2"
+        for first, second in itertools.permutations((net, whole, stated), 2):
+            self.open()
+            self.book(1, "set A 10")
+            self.book(29, f"{first} as-of=-1h import=first")
+            self.book(32, f"{second} as-of=-1h import=second")
+            self.book(33, "mark A 2 from=sellable as=damaged occurred=-6d")
+            self.assertEqual(self.closings(**CLOSED), "10 10 10", (first, second))
+            self.assertEqual(self.quantities(28, 30, 33), [10, 10, 10], (first, second))
+
+    def test_a_late_shipment_revises_the_figures_that_knew_its_order(self):
+        for known in ("", "orders-until=-27d"):
+            self.open()
+            self.book(1, "set A 10")
+            self.book(5, "reserve o A=2 confirm")
+            self.book(29, f"set A 8 net-confirmed {known} as-of=-1h import=first")
+            self.book(32, "set A 7")
+            self.book(33, "deduct o occurred=-6d")
+            self.assertEqual(self.closings(**CLOSED), "8 7 7", known)
+
+    def test_a_count_takes_over_the_revision_of_a_feed_that_it_overrules(self):
+        self.book(1, "set A 10", "reserve o A=2 confirm")
+        self.book(20, "set A 7")
+        self.book(31, "set A 5 net-confirmed as-of=-1h import=unchanged")
+        self.book(32, "deduct o occurred=-20d")
+        self.book(33, "set A 9 as-of=-4d")
+        self.book(60)
+        self.assertEqual(self.quantities(25, 30, 40), [7, 9, 9])
+
+    def test_late_marks_remove_the_units_that_were_assumed_for_them(self):
+        self.book(1, "set A 10 net-unsellable")
+        self.book(29, "mark A 2 force from=damaged as=sellable occurred=-1h")
+        self.book(32, "mark A 2 from=sellable as=damaged occurred=-5d")
+        self.assertEqual(self.closings(**CLOSED), "10 10 10")
+
+    def test_late_marks_remove_the_units_that_a_figure_assumed_for_them(self):
+        self.book(1, "set A 10")
+        self.book(31, "mark A 2 force from=damaged as=sellable occurred=-1h")
+        self.book(32, "set A 10 net-unsellable as-of=-4d import=feed")
+        self.book(33, "mark A 2 from=sellable as=damaged occurred=-4d")
+        self.assertEqual(self.closings(**CLOSED), "10 10 10")
+
+    def test_a_late_feed_replaces_the_units_that_were_assumed_after_it(self):
+        self.book(1, "set A 10 net-unsellable")
+        self.book(31, "mark A 2 force from=damaged as=sellable occurred=-1h")
+        self.book(32, "set A 10 as-of=-4d import=feed")
+        self.assertEqual(self.closings(**CLOSED), "10 10 10")
+
+    def test_a_revision_that_depends_on_a_blocked_lot_is_estimated(self):
+        for lot, figure, closings in (("L1", 6, r"\d+~ 8~ 8"), ("L2", 4, "8 8 8")):
+            self.open()
+            self.book(1, "set A 10 lot=L1:4 lot=L2:6", "block A L1")
+            self.book(29, f"set A {figure} net-unsellable as-of=-1h import=feed")
+            self.book(32, "set A 8")
+            self.book(33, f"adjust A -2 lot={lot}:2 occurred=-6d")
+            self.assertRegex(self.closings(**CLOSED), f"^{closings}$")
+
+    def test_a_guessed_overlap_is_estimated_until_the_next_count(self):
+        for counted in (8, 10):
+            self.open()
+            self.book(1, "set A 10 lot=L1:4 lot=L2:6", "block A L1")
+            self.book(29, "set A 4 net-unsellable damaged=2")
+            self.assertEqual(self.closings(**OCCURRED), "8~ 8~ 8~")
+            self.book(101, *count("c", counted))
+            self.book(130)
+            self.assertEqual(self.row(110, 120, **OCCURRED), {"opening": counted, "closing": counted})
+
+    def test_net_figures_and_late_damage_in_any_order(self):
+        for seed in range(20):
+            draw, level = random.Random(seed), Level()
+            self.open()
+            for day in range(1, 20):
+                now = START + day * DAY
+                if day == 1 or draw.random() < 0.5:
+                    units, is_net = 1000 * day, draw.random() < 0.5
+                    self.book(day, f"set A {units} {'net-unsellable' * is_net}")
+                    level.observe("sets", units, now, now, is_net=is_net)
+                else:
+                    units, hours = draw.randint(1, 5), 24 * draw.randrange(day - 1) + 12
+                    self.book(day, f"mark A {units} from=sellable as=damaged occurred=-{hours}h")
+                    level.move(Change("adjustments", 0, now, now - hours * HOUR, marked=units))
+            self.book(40)
+            for first, (request, cut_off) in itertools.product(range(0, 20, 4), ((OCCURRED, 0), (CLOSED, CUT_OFF))):
+                period = START + first * DAY, START + (first + 4) * DAY
+                expected = level.summary(*period, by_occurred=True, cut_off=cut_off)
+                self.assertEqual(self.rows(*period, **request)["A", 1], expected, (seed, first, cut_off))
+
     def test_late_sales_reduce_the_loss_that_a_count_found(self):
         self.book(1, "set A 500")
         self.book(10, *count("c", 400))
