@@ -29,9 +29,20 @@ enum { MAX_EPISODES = 64 };
     X(recounted)                                                                                   \
     X(not_compared)
 
+/* The movement report's closings in the property `reports`: those that had to equal the shelf, and
+ * those that each exemption skipped. */
+#define CLOSING_COUNTERS(X)                                                                        \
+    X(compared_closings)                                                                           \
+    X(unknown_total_by_booking)                                                                    \
+    X(estimated_unknown_total)                                                                     \
+    X(estimated_assumed_marks)                                                                     \
+    X(estimated_blocked_lot)                                                                       \
+    X(estimated_rowless_observation)
+
 struct totals {
 #define X(name) uint64_t name;
     STORY_COUNTERS(X)
+    CLOSING_COUNTERS(X)
 #undef X
     /* The commands that the ledger has accepted, and their fields. */
     bool has_command[LEDGER_FIRST_INTERNAL_KIND];

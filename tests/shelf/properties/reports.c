@@ -30,8 +30,12 @@ struct diary {
         agreed_ms[MAX_SHELVES]; /* the newest observation that its history row does not explain */
     int64_t basis_ms[MAX_SHELVES];
     bool is_past_inexact[MAX_SHELVES];
-    int64_t net_ms[MAX_SHELVES]; /* the newest observation that stated marks or left units out */
-    bool is_closing_inexact[MAX_SHELVES];
+    int64_t net_ms[MAX_SHELVES];              /* the newest observation that left units out */
+    int64_t rowless_ms[MAX_SHELVES];          /* the newest observation that has no row */
+    bool has_revised_net_figure[MAX_SHELVES]; /* a late movement preceded net_ms */
+    bool has_revised_rowless[MAX_SHELVES];    /* likewise, rowless_ms */
+    bool has_assumed_marks[MAX_SHELVES];
+    bool has_guessed_overlap; /* in any stock level */
     bool has_been_short[MAX_SHELVES];
     int64_t blocked[MAX_SHELVES];
     bool is_past_block_inexact[MAX_SHELVES];
@@ -131,6 +135,9 @@ static void compare_filed_periods(struct shop *shop)
     for (int i = 0; i < diary->filed_count; i++) {
         struct movement_report again = run_movements(shop, closed_period(i));
         const struct movement_summary *filed = &diary->filed[i].totals;
+        if (diary->has_guessed_overlap) { /* a later observation may have confirmed the guess */
+            again.totals.estimated_levels = filed->estimated_levels;
+        }
         /* The figures precede the list of reasons. */
         if (memcmp(filed, &again.totals, offsetof(struct movement_summary, reasons)) != 0 ||
             filed->provisional_levels != 0) {
@@ -165,12 +172,16 @@ static void after_command(struct shop *shop, const struct request *request, cons
             bool is_new = stock_basis_ms(&stock) != diary->basis_ms[at];
             diary->agreed_ms[at] = is_new ? stock_basis_ms(&stock) : diary->agreed_ms[at];
         }
-        if ((is_net || command->has_damaged) && stock_basis_ms(&stock) != diary->basis_ms[at]) {
-            diary->net_ms[at] = stock_basis_ms(&stock);
+        if (stock_basis_ms(&stock) != diary->basis_ms[at]) {
+            diary->net_ms[at] = is_net ? stock_basis_ms(&stock) : diary->net_ms[at];
+            diary->rowless_ms[at] = has_changed ? diary->rowless_ms[at] : stock_basis_ms(&stock);
         }
-        diary->is_closing_inexact[at] |=
-            hides_marks(&stock) || (has_rows && command->occurred_at_ms != 0 &&
-                                    command->occurred_at_ms <= diary->net_ms[at]);
+        if (has_rows && command->occurred_at_ms != 0) {
+            diary->has_revised_net_figure[at] |= command->occurred_at_ms <= diary->net_ms[at];
+            diary->has_revised_rowless[at] |= command->occurred_at_ms <= diary->rowless_ms[at];
+        }
+        diary->has_assumed_marks[at] |= hides_marks(&stock);
+        diary->has_guessed_overlap |= stock.observed.overlap_units != 0;
         note_blocked_units(shop, shelf);
         diary->is_past_block_inexact[at] |=
             has_rows && (command->occurred_at_ms != 0 || command->kind == LEDGER_BATCH) &&
@@ -235,9 +246,43 @@ static void expect(struct shop *shop, const struct report_request *request, cons
     }
 }
 
+/* Returns the counter of the exemption that lets the shelf's closing differ, or NULL. By
+ * occurrence, each exemption applies only if the report marks the closing as estimated. */
+static uint64_t *find_exemption(struct shop *shop, const struct shelf *shelf,
+                                const struct report_request *request, bool is_estimated)
+{
+    const struct diary *diary = shop->hooks.context;
+    struct totals *totals = shop->story->totals;
+    size_t at = shelf_index(shop, shelf);
+    if (!request->by_occurred) {
+        return shelf_total_is_unknown(shelf) ? &totals->unknown_total_by_booking : nullptr;
+    }
+    if (!is_estimated) {
+        return nullptr;
+    }
+    if (shelf_total_is_unknown(shelf)) {
+        return &totals->estimated_unknown_total;
+    }
+    if (diary->has_assumed_marks[at] && shelf->has_net_figure) {
+        return &totals->estimated_assumed_marks;
+    }
+    if (diary->has_revised_net_figure[at] && has_had_blocked_lot(shop, shelf)) {
+        return &totals->estimated_blocked_lot;
+    }
+    return diary->has_revised_net_figure[at] && diary->has_revised_rowless[at]
+               ? &totals->estimated_rowless_observation
+               : nullptr;
+}
+
+static bool selects(const struct report_request *request, const struct shelf *shelf)
+{
+    return shelf->warehouse == request->warehouse &&
+           bytes_begin_with(shelf->sku, request->sku_prefix);
+}
+
 /* The closing quantity is always the next period's opening quantity, even if it is inexact. */
 static void compare_movements(struct shop *shop, const struct report_request *request,
-                              const struct report_figures *story, bool is_closing_inexact)
+                              const struct report_figures *story)
 {
     struct report_request following = *request;
     following.since_ms = request->until_ms;
@@ -249,9 +294,18 @@ static void compare_movements(struct shop *shop, const struct report_request *re
     expect(shop, request, "returns", (double)totals->changes[CAUSE_returns],
            (double)story->returned);
     expect(shop, request, "next opening", (double)next.totals.opening, (double)totals->closing);
-    shop->story->totals->compared += !is_closing_inexact;
-    shop->story->totals->not_compared += is_closing_inexact;
-    if (!is_closing_inexact) {
+    uint64_t *exemption = nullptr;
+    for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        if (exemption == nullptr && selects(request, shelf)) {
+            exemption = find_exemption(shop, shelf, request, totals->estimated_levels != 0);
+        }
+    }
+    if (exemption != nullptr) {
+        ++*exemption;
+        shop->story->totals->not_compared++;
+    } else {
+        shop->story->totals->compared++;
+        shop->story->totals->compared_closings++;
         expect(shop, request, "closing", (double)totals->closing, (double)story->on_hand);
     }
     movement_report_free(&report);
@@ -266,11 +320,9 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
     bool has_new_shelf = false;
     bool knows_blocked_units = !shop_has_trait(shop, LOTS) || shop_has_trait(shop, TRUE_LOTS);
     bool is_past_inexact = false;
-    bool is_closing_inexact = false;
     bool has_been_short = false;
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
-        if (shelf->warehouse == request->warehouse &&
-            bytes_begin_with(shelf->sku, request->sku_prefix)) {
+        if (selects(request, shelf)) {
             const struct report_figures part = calculate(shop, shelf_index(shop, shelf), request);
             story.sold += part.sold;
             story.returned += part.returned;
@@ -282,19 +334,16 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
             knows_blocked_units &=
                 !shelf->has_unknown_marks &&
                 !(request->by_occurred && diary->is_past_block_inexact[shelf_index(shop, shelf)]);
-            is_closing_inexact |=
-                shelf_total_is_unknown(shelf) ||
-                (request->by_occurred && diary->is_closing_inexact[shelf_index(shop, shelf)]);
             is_past_inexact |= shelf_total_is_unknown(shelf);
             is_past_inexact |=
                 request->by_occurred && diary->is_past_inexact[shelf_index(shop, shelf)];
         }
     }
-    compare_movements(shop, request, &story, is_closing_inexact);
+    compare_movements(shop, request, &story);
     if (request->by_occurred) { /* a cut-off that is longer than every delay moves nothing */
         struct report_request with_cut_off = *request;
         with_cut_off.cut_off_ms = shop->now_ms - START_MS;
-        compare_movements(shop, &with_cut_off, &story, is_closing_inexact);
+        compare_movements(shop, &with_cut_off, &story);
     }
     is_past_inexact |= request->by_occurred && has_been_short;
     struct report report = run_report(shop, *request);
