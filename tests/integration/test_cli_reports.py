@@ -231,6 +231,46 @@ class Reports(ClusterCase):
             self.assertEqual(json.loads(run.stdout.splitlines()[0])["transit_incomplete"], is_incomplete)
             self.assertEqual("incomplete: units that were in transit" in run.stderr, is_incomplete)
 
+    def closed_value(self, sku, at):
+        options = *self.costs(sku), "--by", "occurred", "--cut-off", "5d", "--at", at
+        [totals] = self.rows("value", *options, "--totals")
+        return [totals[name] for name in ("on_hand", "in_transit", "transit_incomplete")]
+
+    def test_a_value_is_incomplete_once_a_reused_id_replaces_its_transfer(self):
+        for sku, ending in (("weekly", "receive"), ("recalled", "cancel"), ("sunk", "cancel --lost")):
+            with self.subTest(ending):
+                ship = f"transfer ship {sku} {sku}=10 --to 2 --yes"
+                self.batch(f"stock set {sku} 100 --as-of 4d", f"{ship} --occurred-at 3d", f"transfer {ending} {sku}")
+                self.assertEqual(self.closed_value(sku, "2d"), [90, 10, 0])
+                self.batch(ship, f"transfer receive {sku}")
+                self.assertEqual(self.closed_value(sku, "2d"), [90, 0, 1])
+                self.assertEqual(self.closed_value(sku, "84h"), [100, 0, 0])
+
+    def test_transfers_that_were_not_in_transit_leave_a_value_complete(self):
+        self.batch(
+            "stock set calm 100 --as-of 4d",
+            "transfer ship calm calm=1 --to 2 --occurred-at 3d",
+            "transfer receive calm --occurred-at 60h",
+            *("transfer ship calm calm=2 --to 2 --yes", "transfer receive calm") * 2,
+            "transfer ship calm calm=4 --to 2 --yes",
+            "transfer ship calm-supplier calm=8 --to 2 --from-outside",
+            "transfer receive calm-supplier",
+            "transfer ship calm-supplier calm=8 --to 3 --from-outside --yes",
+            "transfer cancel calm-supplier --lost",
+        )
+        self.assertEqual(self.closed_value("calm", "2d"), [100, 0, 0])
+
+    def test_a_receipt_that_is_dated_before_its_shipment_counts_once(self):
+        self.batch(
+            "stock set early 100 --as-of 4d",
+            "transfer ship early early=10 --to 2",
+            "transfer receive early --occurred-at 3d",
+        )
+        self.assertEqual(self.closed_value("early", "2d"), [110, -10, 0])
+        table = self.holdfast("report", "value", *self.costs("early"), "--by", "occurred", "--at", "2d").stdout
+        self.assertRegex(table, r"\(total\) +110 +220.00\n\(in transit\) +-10 +-20.00\n")
+        self.assertIn("received before the date of their shipment", table)
+
     def test_expired_holds(self):
         mine = self.shop("rate-")
         self.batch("order reserve lapses rate-c=3 --ttl 1s", "order reserve leaves rate-c=1")

@@ -210,6 +210,35 @@ class ClockSteps(harness.TestCase):
         wait_until(lambda: "received-" not in run("stock", "history", skus[-1]), "the shipments are purged")
         check_all()
 
+    def test_a_longer_retention_does_not_hide_purged_units_in_transit(self) -> None:
+        cluster = self.start(1, -48 * HOUR)
+        clock = Clock()  # of the command line
+        clock.set(-48 * HOUR)
+        costs = harness.WORK.new("value") / "costs.csv"
+        costs.write_text("sku,unit_cost\ncup,1\n")
+
+        def run(*words: object) -> str:
+            done = harness.holdfast(*words, "-o", "json", endpoints=cluster.endpoints, environment=clock.env)
+            self.assertEqual(done.returncode, 0, done)
+            return str(done.stdout)
+
+        def transit(at: str) -> tuple[int, int]:
+            totals = json.loads(run("report", "value", "--costs", costs, "--by", "occurred", "--at", at, "--totals"))
+            return totals["in_transit"], totals["transit_incomplete"]
+
+        run("settings", "order_retention=1d")
+        run("stock", "set", "cup", 100, "--as-of", "3d")
+        run("transfer", "ship", "old", "cup=10", "--to", 2, "--occurred-at", "2d")
+        run("transfer", "receive", "old")
+        self.assertEqual(transit("12h"), (10, 0))
+        set_clock(cluster.nodes[0], 0)
+        self.wait_warning("confirm-time")
+        self.confirm()
+        clock.set(0)
+        wait_until(lambda: "old" not in run("transfer", "list", "--closed"), "the transfer is purged")
+        run("settings", "order_retention=90d")
+        self.assertEqual([transit("60h"), transit("1d")], [(0, 1), (0, 0)])
+
     def test_two_nodes_start_after_an_outage_and_one_clock_is_behind(self) -> None:
         cluster = self.start(3, -2 * HOUR)
         for node in cluster.nodes:

@@ -267,6 +267,30 @@ class InTransit(ExportCase):
             run = harness.holdfast(*report, endpoints=node.address, environment=environment)
             self.assertEqual((run.returncode, "units in transit are left out" in run.stderr), (0, role != "read"), run)
 
+    def test_a_receipt_outside_the_scope_makes_the_value_incomplete(self):
+        node = SecuredNode(self)
+        node.run("stock", "set", "s", 100)
+        node.run("transfer", "ship", "t", "s=10", "--to", 2)
+        node.run("stock", "set", "s", 0, "--warehouse", 2)
+        node.run("order", "sell", "short", "s=3@2", "--force")
+        node.run("transfer", "receive", "t", "s=4")
+        node.run("user", "set", "ends", "read@1", "read@2")
+        tokens = node.run("user", "token", "add", "ends").strip(), node.add_token("all", "read")
+        report = ("report", "value", "--costs", self.write("sku,unit_cost\ns,1\n"), "--warehouse", 2, "--totals")
+
+        def check(*expected):
+            for basis in ("booked", "occurred"):
+                words = *report, "--at", self.moment(), "--by", basis, "-o", "json"
+                for token, figures in zip(tokens, expected, strict=True):
+                    run = harness.holdfast(*words, endpoints=node.address, environment={"HOLDFAST_TOKEN": token})
+                    self.assertEqual(run.returncode, 0, run)
+                    totals = json.loads(run.stdout)
+                    self.assertEqual((totals["in_transit"], totals["transit_incomplete"]), figures, run)
+
+        check((6, 0), (6, 0))
+        node.run("transfer", "receive", "t", "s=5", "--to", 3)
+        check((6, 1), (1, 0))
+
 
 LISTS = (
     "stock list",

@@ -1,6 +1,8 @@
 /* in_transit.c - see in_transit.h. */
 #include "in_transit.h"
 
+#include <stdckdint.h>
+
 #include "cli/pages.h"
 #include "cli/setting_value.h"
 #include "files/stock_keys.h"
@@ -17,6 +19,7 @@ struct transit_search {
      * of each as an int64_t. */
     struct id_table open_ids;
     struct buffer open_created_ms;
+    uint64_t log_index; /* of the first page of transfers */
 };
 
 static bool can_continue(const struct transit_search *search)
@@ -37,7 +40,7 @@ static void check_call(struct transit_search *search, hf_verdict verdict, const 
     }
 }
 
-/* Adds units in transit to the sum of a destination stock level. The sum saturates at INT64_MAX. */
+/* Adds units in transit to the sum of a destination stock level. The sum saturates. */
 static void add_units(struct transit_search *search, const char *sku, uint32_t warehouse,
                       int64_t units)
 {
@@ -48,7 +51,9 @@ static void add_units(struct transit_search *search, const char *sku, uint32_t w
         buffer_append(&transit->units, &units, sizeof units);
     } else {
         int64_t *sums = (void *)transit->units.data;
-        sums[level] = units > INT64_MAX - sums[level] ? INT64_MAX : sums[level] + units;
+        if (ckd_add(&sums[level], sums[level], units)) {
+            sums[level] = units > 0 ? INT64_MAX : -INT64_MAX;
+        }
     }
 }
 
@@ -60,16 +65,22 @@ static void add_past_units(struct transit_search *search)
     size_t count;
     const struct transit_line *lines = transit_history_lines(&search->history, &count);
     for (size_t i = 0; verdict == HF_OK && i < count; i++) {
-        if (lines[i].units > 0) {
+        if (lines[i].units != 0) {
             add_units(search, lines[i].sku, lines[i].to_warehouse, lines[i].units);
         }
     }
 }
 
-/* ---- purged transfers ---- */
+/* ---- completeness ---- */
 
-/* Returns true unless all selected SKUs are known to be in a single warehouse. */
-static bool may_have_transfers(struct transit_search *search)
+enum warehouses : uint8_t {
+    ONE_WAREHOUSE,
+    SEVERAL_WAREHOUSES,
+    UNKNOWN_WAREHOUSES, /* the user may not be allowed to read all of them */
+};
+
+/* Finds out how many warehouses have the selected SKUs. */
+static enum warehouses count_warehouses(struct transit_search *search)
 {
     struct cli *cli = search->cli;
     /* Only the list of warehouses is needed, and a recent period reads little history. */
@@ -81,25 +92,58 @@ static bool may_have_transfers(struct transit_search *search)
     hf_v1_get_report_response *reply;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_get_report(cli->client, &query, &cli->reading.options, &reply));
-    bool has_several = verdict != HF_OK || reply->warehouse_totals_count > 1;
+    enum warehouses found = UNKNOWN_WAREHOUSES;
+    if (verdict == HF_OK) {
+        found = reply->warehouse_totals_count > 1 ? SEVERAL_WAREHOUSES : ONE_WAREHOUSE;
+    }
     hf_free(reply);
-    return has_several;
+    return found;
 }
 
-/* A transfer is purged order_retention after it closes, and its history rows do not name its
- * destination. */
-static void check_retention(struct transit_search *search)
+/* Units can be received in any warehouse, and the history omits those outside the user's scope. */
+static bool lacks_arrivals(const struct transit_search *search)
+{
+    size_t count;
+    const struct transit_line *lines = transit_history_lines(&search->history, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (lines[i].arrivals_read < lines[i].arrived) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A transfer is purged order_retention after it closes. */
+static bool precedes_retention(struct transit_search *search)
 {
     struct cli *cli = search->cli;
     hf_settings *settings;
     hf_verdict verdict =
         CLI_CALL(cli, hf_get_settings(cli->client, &cli->reading.options, &settings));
     check_call(search, verdict, settings->message);
-    search->transit->is_incomplete =
+    bool precedes =
         verdict == HF_OK &&
-        search->filter->at_ms + setting_value(settings, "order_retention") < clock_wall_ms() &&
-        may_have_transfers(search);
+        search->filter->at_ms + setting_value(settings, "order_retention") < clock_wall_ms();
     hf_free(settings);
+    return precedes;
+}
+
+/* The units in transit are complete only if the transfers' records and the history's rows explain
+ * each other. The history is searched no further back than order_retention, to limit the cost. */
+static void check_completeness(struct transit_search *search)
+{
+    struct in_transit *transit = search->transit;
+    enum warehouses warehouses = count_warehouses(search);
+    if (warehouses == ONE_WAREHOUSE) {
+        return;
+    }
+    transit->is_incomplete =
+        (warehouses == UNKNOWN_WAREHOUSES && lacks_arrivals(search)) || precedes_retention(search);
+    if (!transit->is_incomplete && can_continue(search)) {
+        hf_verdict verdict = transit_history_find_missing(&search->history, search->log_index,
+                                                          &transit->is_incomplete);
+        check_call(search, verdict, search->history.message);
+    }
 }
 
 /* ---- transfers ---- */
@@ -175,7 +219,11 @@ static void add_transfers(struct transit_search *search, bool closed)
             CLI_CALL(cli, hf_v1_list_transfers(cli->client, &query, &cli->reading.options, &page));
         check_call(search, verdict, page->message);
         bool is_read = pages_accept(&pages, verdict, page);
+        if (is_read && search->log_index == 0) {
+            search->log_index = page->log_index;
+        }
         for (size_t i = 0; is_read && i < page->count; i++) {
+            transit_history_note_record(&search->history, page->items[i]);
             if (may_be_in_transit(search->filter, page->items[i])) {
                 add_transfer(search, page->items[i], closed, page->log_index);
             }
@@ -205,7 +253,7 @@ bool in_transit_read(struct in_transit *transit, struct cli *cli,
         add_past_units(&search);
     }
     if (can_continue(&search) && filter->at_ms != 0) {
-        check_retention(&search);
+        check_completeness(&search);
     }
     transit_history_free(&search.history);
     id_table_free(&search.open_ids);

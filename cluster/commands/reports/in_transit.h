@@ -21,10 +21,11 @@ struct transit_filter {
 /* The units in transit to each stock level. Initialize it to zero. */
 struct in_transit {
     struct id_table levels; /* see files/stock_keys.h */
-    struct buffer units;    /* an int64_t for each entry of `levels` */
+    struct buffer units;    /* an int64_t for each entry of `levels`; may be negative */
     /* False if the caller may not read the transfers, or the cluster does not keep them. */
     bool is_known;
-    /* Transfers that were in transit at the filter's time may have been purged since. */
+    /* A transfer of the filter's time may have lost its record, or has arrivals that the caller may
+     * not read. */
     bool is_incomplete;
 };
 

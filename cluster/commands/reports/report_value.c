@@ -22,7 +22,7 @@ static int64_t month_end_ms; /* 0 without --month */
 
 struct amount {
     int64_t units;
-    money value;
+    signed_money value;
 };
 
 enum quantity_source {
@@ -43,6 +43,7 @@ struct valuation {
     struct amount in_transit;
     struct amount shortfall;
     uint64_t levels_without_cost;
+    bool has_negative_transit;
     bool overflowed;
 };
 
@@ -53,11 +54,11 @@ static void add_amount(struct valuation *sum, struct amount *total, struct amoun
 }
 
 /* Writes a cell with the amount, or an empty cell if `amount` is NULL. */
-static void write_money(struct report_output *output, const money *amount)
+static void write_money(struct report_output *output, const signed_money *amount)
 {
     char text[MONEY_TEXT_BYTES];
     if (amount != NULL) {
-        report_decimal(output, money_text(*amount, text));
+        report_decimal(output, signed_money_text(*amount, text));
     } else {
         report_none(output);
     }
@@ -118,7 +119,7 @@ static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse
     struct value_line line = {.shortfall.units = quantity.shortfall,
                               .provisional_levels = quantity.provisional_levels};
     uint32_t level;
-    money cost;
+    money cost = 0;
     if (stock_keys_find(&sum->transit.levels, sku, warehouse, &level)) {
         line.in_transit.units = in_transit_take(&sum->transit, level);
     }
@@ -127,11 +128,13 @@ static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse
         !bytes_begin_with(bytes_of_string(sku), bytes_of_string(filter->sku_prefix))) {
         return;
     }
+    sum->has_negative_transit |= line.in_transit.units < 0;
     line.has_cost = unit_costs_find(&source.costs, sku, &cost);
+    const signed_money unit_cost = (signed_money)cost;
     if (line.has_cost) {
-        on_hand.value = cost * (uint64_t)on_hand.units;
-        line.in_transit.value = cost * (uint64_t)line.in_transit.units;
-        line.shortfall.value = cost * (uint64_t)line.shortfall.units;
+        on_hand.value = unit_cost * on_hand.units;
+        line.in_transit.value = unit_cost * line.in_transit.units;
+        line.shortfall.value = unit_cost * line.shortfall.units;
         add_amount(sum, &sum->on_hand, on_hand);
         add_amount(sum, &sum->in_transit, line.in_transit);
         add_amount(sum, &sum->shortfall, line.shortfall);
@@ -145,7 +148,7 @@ static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse
     report_text(output, sku);
     report_warehouse(output, warehouse);
     report_int(output, on_hand.units);
-    write_money(output, line.has_cost ? &cost : NULL);
+    write_money(output, line.has_cost ? &unit_cost : NULL);
     write_money(output, line.has_cost ? &on_hand.value : NULL);
     write_line_end(sum, line);
 }
@@ -265,7 +268,7 @@ static void write_totals(const struct valuation *sum)
 {
     if (sum->output->table != NULL) {
         write_total(sum, "(total)", sum->on_hand);
-        if (sum->in_transit.units > 0) {
+        if (sum->in_transit.units != 0) {
             write_total(sum, "(in transit)", sum->in_transit);
         }
         if (sum->shortfall.units > 0) {
@@ -309,9 +312,16 @@ static void print_remarks(const struct valuation *sum)
     char value[MONEY_TEXT_BYTES];
     cut_off_print(sum->output, sum->finality);
     if (sum->transit.is_incomplete) {
+        report_remark(
+            sum->output,
+            "incomplete: units that were in transit then may be wrong, because a transfer "
+            "has been purged (see order_retention), its id was reused, or it was "
+            "received in a warehouse that you may not read");
+    }
+    if (sum->has_negative_transit) {
         report_remark(sum->output,
-                      "incomplete: units that were in transit then are missing if their transfer "
-                      "has been purged, which happens order_retention after it closes");
+                      "negative units in transit were received before the date of their "
+                      "shipment, and are on hand in both warehouses");
     }
     if (sum->shortfall.units > 0) {
         report_remark(sum->output,
@@ -319,7 +329,7 @@ static void print_remarks(const struct valuation *sum)
                       "report movements subtracts",
                       readable_number(sum->shortfall.units, units),
                       readable_plural((uint64_t)sum->shortfall.units, "unit", "units"),
-                      money_text(sum->shortfall.value, value));
+                      signed_money_text(sum->shortfall.value, value));
     }
     if (sum->estimated_levels > 0) {
         report_remark(sum->output,

@@ -30,9 +30,7 @@ static int64_t until_ms_after(int64_t last_ms)
 void transit_history_add(struct transit_history *history, const hf_v1_transfer_on_its_way *transfer,
                          uint64_t log_index)
 {
-    /* With by_occurred, a change that occurred by at_ms may have been booked as late as the
-     * transfer's closing time. That time is 0 for an open transfer. */
-    int64_t last_ms = history->by_occurred ? transfer->closed_at_ms : history->at_ms;
+    int64_t arrived = 0;
     int64_t not_arrived = 0;
     for (size_t i = 0; i < transfer->progress_count; i++) {
         const hf_v1_transfer_progress *source = transfer->progress[i];
@@ -42,6 +40,7 @@ void transit_history_add(struct transit_history *history, const hf_v1_transfer_o
         }
         stock_keys_add(&history->ends, sku, source->warehouse);
         not_arrived += source->shipped - source->received - source->cancelled;
+        arrived += source->received + source->cancelled;
         /* One SKU can have several sources, whose lines are adjacent. */
         if (i + 1 == transfer->progress_count ||
             strcmp(source->sku, transfer->progress[i + 1]->sku) != 0) {
@@ -49,13 +48,14 @@ void transit_history_add(struct transit_history *history, const hf_v1_transfer_o
                                               .sku = memory_strdup(source->sku),
                                               .to_warehouse = transfer->to_warehouse,
                                               .since_ms = transfer->created_at_ms,
-                                              .until_ms = until_ms_after(last_ms),
-                                              .closed_ms = transfer->closed_at_ms,
+                                              .until_ms = until_ms_after(transfer->closed_at_ms),
                                               .not_arrived = not_arrived,
+                                              .arrived = arrived,
                                               .log_index = log_index};
             stock_keys_add(&history->ends, sku, transfer->to_warehouse);
             buffer_append(&history->lines, &line, sizeof line);
             not_arrived = 0;
+            arrived = 0;
         }
     }
 }
@@ -86,12 +86,14 @@ static void add_row(const struct transit_history *history, struct transit_line *
         (line->until_ms != 0 && row->time_ms >= line->until_ms)) {
         return;
     }
+    /* A newer arrival is still in not_arrived. */
+    bool is_in_arrived = row->op == HF_OP_TRANSFER_IN && row->log_index <= line->log_index;
+    line->arrivals_read += is_in_arrived ? row->on_hand_change : 0;
     if (row->op == HF_OP_LOST) {
         line->units -= is_past ? row->requested : 0;
     } else if (!line->counts_backward) {
         line->units -= is_past ? row->on_hand_change : 0;
-    } else if (!is_past && row->op == HF_OP_TRANSFER_IN &&
-               row->log_index <= line->log_index) { /* a newer arrival is still in not_arrived */
+    } else if (!is_past && is_in_arrived) {
         line->units += row->on_hand_change;
     }
 }
@@ -132,6 +134,7 @@ static hf_v1_list_history_request begin_scan(const struct line_scan *scan, const
     for (size_t i = 0; i < scan->count; i++) {
         struct transit_line *line = scan->lines[i];
         line->units = line->counts_backward ? line->not_arrived : 0;
+        line->arrivals_read = 0;
         if (line->since_ms < query.since_ms) {
             query.since_ms = line->since_ms;
         }
@@ -240,7 +243,6 @@ static void count_backward(const struct transit_history *history, struct transit
 {
     line->counts_backward = true;
     line->since_ms = history->at_ms + 1;
-    line->until_ms = until_ms_after(line->closed_ms);
 }
 
 hf_verdict transit_history_read(struct transit_history *history)
@@ -270,6 +272,110 @@ hf_verdict transit_history_read(struct transit_history *history)
     return verdict;
 }
 
+/* ---- transfers without a record ---- */
+
+/* The oldest transfer with an id that has a record. All later ones with that id have one too. */
+struct kept_transfer {
+    int64_t created_ms;
+    bool has_begun; /* the scan has reached its rows */
+};
+
+void transit_history_note_record(struct transit_history *history,
+                                 const hf_v1_transfer_on_its_way *transfer)
+{
+    const struct kept_transfer noted = {.created_ms = transfer->created_at_ms,
+                                        .has_begun = transfer->from_outside};
+    uint32_t count = history->kept_ids.count;
+    uint32_t number = id_table_add(&history->kept_ids, bytes_of_string(transfer->transfer_id));
+    struct kept_transfer *kept = (void *)history->kept.data;
+    if (number == count) {
+        buffer_append(&history->kept, &noted, sizeof noted);
+    } else if (noted.created_ms < kept[number].created_ms) {
+        kept[number] = noted;
+    }
+}
+
+/* The rows must come in log order: in the millisecond of a shipment, those before it belong to the
+ * previous transfer with that id. */
+static bool has_record(struct transit_history *history, const hf_v1_history_row *row)
+{
+    struct kept_transfer *kept = (void *)history->kept.data;
+    uint32_t number;
+    if (kept == nullptr ||
+        !id_table_find(&history->kept_ids, bytes_of_string(row->order_id), &number) ||
+        row->time_ms < kept[number].created_ms) {
+        return false;
+    }
+    kept[number].has_begun |=
+        row->time_ms > kept[number].created_ms || row->op == HF_OP_TRANSFER_OUT;
+    return kept[number].has_begun;
+}
+
+/* For each SKU, the units that left transit after at_ms, less those that entered it. A transfer
+ * without a record is closed, so these are the units that it had in transit at at_ms. */
+struct balances {
+    struct id_table skus;
+    struct buffer units; /* an int64_t for each SKU */
+};
+
+static void add_unexplained_row(struct transit_history *history, struct balances *balances,
+                                const hf_v1_history_row *row)
+{
+    const struct bytes sku = bytes_of_string(row->sku);
+    bool is_immediate = row->other_warehouse != 0;
+    if (!is_of_transfer(row) || is_immediate || row->from_outside || has_record(history, row) ||
+        date_of(history, row) <= history->at_ms ||
+        !bytes_begin_with(sku, bytes_of_string(history->sku_prefix))) {
+        return;
+    }
+    int64_t units = row->op == HF_OP_LOST ? row->requested : row->on_hand_change;
+    uint32_t count = balances->skus.count;
+    uint32_t number = id_table_add(&balances->skus, sku);
+    if (number == count) {
+        buffer_append(&balances->units, &units, sizeof units);
+    } else {
+        int64_t *sums = (void *)balances->units.data;
+        sums[number] += units;
+    }
+}
+
+hf_verdict transit_history_find_missing(struct transit_history *history, uint64_t log_index,
+                                        bool *is_missing)
+{
+    struct cli *cli = history->cli;
+    hf_v1_list_history_request query = {.size = sizeof query,
+                                        .page_size = LIMIT_PAGE_ROWS,
+                                        .all_skus = true,
+                                        .since_ms = history->at_ms + 1};
+    struct balances balances = {};
+    hf_verdict verdict = HF_OK;
+    for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
+        hf_v1_list_history_response *page;
+        query.page_token = pages.token;
+        verdict =
+            CLI_CALL(cli, hf_v1_list_history(cli->client, &query, &cli->reading.options, &page));
+        if (!pages_accept(&pages, verdict, page)) {
+            history->message = memory_strdup(page->message);
+            continue;
+        }
+        for (size_t i = 0; i < page->count; i++) {
+            if (page->items[i]->log_index <= log_index) {
+                add_unexplained_row(history, &balances, page->items[i]);
+            } else {
+                pages.more = false;
+            }
+        }
+    }
+    const int64_t *sums = (const void *)balances.units.data;
+    *is_missing = false;
+    for (size_t i = 0; i < balances.units.len / sizeof *sums; i++) {
+        *is_missing |= sums[i] != 0;
+    }
+    id_table_free(&balances.skus);
+    buffer_free(&balances.units);
+    return verdict;
+}
+
 void transit_history_free(struct transit_history *history)
 {
     size_t count;
@@ -280,5 +386,7 @@ void transit_history_free(struct transit_history *history)
     }
     buffer_free(&history->lines);
     id_table_free(&history->ends);
+    id_table_free(&history->kept_ids);
+    buffer_free(&history->kept);
     free(history->message);
 }
