@@ -296,8 +296,9 @@ class Files(MistakeCase):
             self.quiet(f"report {kind} {report}")
         self.assertIn("abc_class", report.read_text())
 
-    def test_an_export_is_no_workbook(self):
-        self.refused(f"export stock {self.directory}/x.xlsx", "cannot write the .xlsx format")
+    def test_an_export_refuses_formats_that_it_cannot_write(self):
+        self.refused(f"export stock {self.directory}/x.ods", "cannot write the .ods format")
+        self.refused(f"export history {self.directory}/x.xlsx", "cannot write the .xlsx format")
         self.quiet(f"export stock {self.directory}/x.csv")
         self.assertIn("\nA,1,100,", (self.directory / "x.csv").read_text())
 
