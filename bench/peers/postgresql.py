@@ -5,8 +5,10 @@ A checkout is the functions of checkout.sql, called over a pool's few connection
 
 import os
 import pathlib
+import pwd
 import signal
 
+from conda_forge import programs_of
 from peer import BATCH_CALLERS, BATCH_ORDERS, SKUS, Checkout, Figures, Form, Load, Peer
 from workplace import Workplace
 
@@ -68,14 +70,11 @@ select close_order(:id, 'released');
 class PostgreSQL(Peer):
     name = "PostgreSQL"
     setup = "one server; fsync and synchronous_commit on, shared_buffers 2 GB, max_wal_size 4 GB"
-    install = "apt-get install postgresql"
 
     def __init__(self, standbys: int = 0) -> None:
         """If there are standbys, one of them must sync each commit too."""
         self._standbys = standbys
-        # Debian keeps each version's programs in a directory of its own, and few of them on the PATH.
-        versions = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: int(path.parent.name))
-        self.programs = [str(versions[-1] / name) if versions else name for name in ("postgres", "initdb", "psql", "pgbench")]
+        self.programs = programs_of("postgresql", "postgres", "initdb", "psql", "pgbench")
         self._postgres, self._initdb, self._psql, self._pgbench = self.programs
 
     def start(self, place: Workplace, clients: int) -> None:
@@ -84,10 +83,10 @@ class PostgreSQL(Peer):
         self._server = ["-h", "127.0.0.1", "-p", place.port, "-U", "postgres"]
         data = place.directory / "data"
         data.mkdir()
-        # It refuses to run as root.
-        privileges = ["--reuid", "postgres", "--regid", "postgres", "--init-groups"] if os.getuid() == 0 else []
+        # It refuses to run as root. The user nobody must be able to reach its programs; HOLDFAST_TOOLS moves them.
+        privileges = ["--reuid", "nobody", "--regid", str(pwd.getpwnam("nobody").pw_gid), "--clear-groups"] if os.getuid() == 0 else []
         if privileges:
-            place.run(["chown", "postgres:", data])
+            place.run(["chown", "nobody:", data])
         place.run(["setpriv", *privileges, self._initdb, "-D", data, "-U", "postgres", "--auth", "trust", "--encoding", "UTF8"])
         settings = {
             "listen_addresses": "127.0.0.1", "port": place.port, "unix_socket_directories": "", "max_connections": clients + 10,
@@ -109,7 +108,7 @@ class PostgreSQL(Peer):
                 "--checkpoint", "fast", "--create-slot", "--slot", f"standby_{number}",
             ])  # fmt: skip
             if self._privileges:
-                place.run(["chown", "-R", "postgres:", data])
+                place.run(["chown", "-R", "nobody:", data])
             place.serve([self._postgres, "-D", data, *self._settings, "-c", f"port={place.port + number}"], signal.SIGQUIT, self._privileges)
         self.query("alter system set synchronous_standby_names = 'any 1 (*)'; select pg_reload_conf();")
         streaming = "select count(*) from pg_stat_replication where state = 'streaming' and sync_state = 'quorum';"

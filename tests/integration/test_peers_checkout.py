@@ -33,6 +33,9 @@ def path_with_redis() -> str:
 
 
 class Checkout(harness.TestCase):
+    def setUp(self) -> None:
+        tools.require("micromamba")
+
     def test_every_peer_in_the_steady_state(self) -> None:
         command = [sys.executable, str(PEERS / "run"), "--build", str(harness.BUILD), "--go-load", str(build_go_load())]
         command += [
