@@ -35,6 +35,7 @@ RELEASED_ENUMS = {
 # Requests hold plain arrays of these hand-written structs, which therefore cannot grow.
 INPUTS = {
     "Line": "hf_line",
+    "LotKey": "hf_lot_key",
     "NamedLot": "hf_named_lot",
     "PurchaseLimit": "hf_purchase_limit",
     "StockKey": "hf_stock_key",

@@ -99,6 +99,11 @@ func (client *Client) SearchItemsIter(ctx context.Context, request *holdfastv1.S
 	return iterate(ctx, client.SearchItems, request, (*holdfastv1.SearchItemsResponse).GetItems, options)
 }
 
+// SearchSkusIter iterates over the SKUs on all pages of SearchSkus.
+func (client *Client) SearchSkusIter(ctx context.Context, request *holdfastv1.SearchSkusRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.StockKey] {
+	return iterate(ctx, client.SearchSkus, request, (*holdfastv1.SearchSkusResponse).GetKeys, options)
+}
+
 // ListWarehousesIter iterates over the warehouses on all pages of ListWarehouses.
 func (client *Client) ListWarehousesIter(ctx context.Context, request *holdfastv1.ListWarehousesRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.Warehouse] {
 	return iterate(ctx, client.ListWarehouses, request, (*holdfastv1.ListWarehousesResponse).GetWarehouses, options)

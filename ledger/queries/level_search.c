@@ -110,6 +110,8 @@ bool ledger_search_levels(struct history_search *search, struct bytes cursor)
                             .list_type = LEVEL_CURSOR,
                             .prefix = filter->sku_prefix,
                             .warehouse = filter->warehouse,
+                            .select = level_select_from_set,
+                            .selection = &filter->levels,
                             .max_work = LIMIT_PAGE_RECORDS,
                             .error = search->error},
                  .after_index =

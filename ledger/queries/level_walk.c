@@ -10,7 +10,10 @@
  */
 #include "queries/level_walk.h"
 
+#include <stdlib.h>
+
 #include "base/codec.h"
+#include "commands/lines.h"
 #include "numbers.h"
 
 enum {
@@ -59,6 +62,43 @@ bool level_walk_resume(struct level_walk *walk, struct bytes cursor)
     return true;
 }
 
+/* ---- sets of levels ---- */
+
+static int compare_keys(const void *a, const void *b)
+{
+    return stock_compare(*(const struct stock_key *)a, *(const struct stock_key *)b);
+}
+
+struct ledger_level_set ledger_level_set_of(struct stock_key *keys, size_t count)
+{
+    if (count > 1) {
+        qsort(keys, count, sizeof *keys, compare_keys);
+    }
+    return (struct ledger_level_set){keys, count};
+}
+
+bool level_select_from_set(const void *selection, struct stock_key level, struct ledger_key *target)
+{
+    const struct ledger_level_set *set = selection;
+    size_t first = 0;
+    for (size_t end = set->count; first < end;) {
+        size_t middle = first + (end - first) / 2;
+        if (stock_compare(set->keys[middle], level) < 0) {
+            first = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    if (first == set->count) {
+        return set->count == 0;
+    }
+    if (stock_compare(set->keys[first], level) == 0) {
+        return true;
+    }
+    ledger_key_stock(target, set->keys[first]);
+    return false;
+}
+
 /* ---- stepping and seeking ---- */
 
 static bool is_current_sku(const struct level_walk *walk, struct bytes sku)
@@ -90,6 +130,15 @@ static bool yield_if_due(struct level_walk *walk)
            error_set(walk->error, "the read was cancelled");
 }
 
+/* Continues at pass->target, unless it is beyond the end. The store's visitor must return false. */
+static void seek_to_target(struct level_pass *pass)
+{
+    if (pass->end.len == 0 || bytes_compare(ledger_key_bytes(&pass->target), pass->end) < 0) {
+        pass->seek = ledger_key_bytes(&pass->target);
+        pass->walk->work += SEEK_WORK;
+    }
+}
+
 /* Passes a level of another warehouse. Returns true to step to the next record. */
 static bool skip_level(struct level_pass *pass, struct stock_key level)
 {
@@ -108,10 +157,7 @@ static bool skip_level(struct level_pass *pass, struct stock_key level)
     } else {
         ledger_key_sku_end(&pass->target, walk->kind, level.sku);
     }
-    if (pass->end.len == 0 || bytes_compare(ledger_key_bytes(&pass->target), pass->end) < 0) {
-        pass->seek = ledger_key_bytes(&pass->target);
-        walk->work += SEEK_WORK;
-    }
+    seek_to_target(pass);
     return false;
 }
 
@@ -133,6 +179,13 @@ static bool examine_level(void *context, struct bytes key, struct bytes value)
     }
     walk->work++;
     set_last(walk, key);
+    pass->target.len = 0;
+    if (walk->select != nullptr && !walk->select(walk->selection, level, &pass->target)) {
+        if (pass->target.len != 0) {
+            seek_to_target(pass);
+        }
+        return false;
+    }
     if (walk->warehouse != 0 && walk->warehouse != level.warehouse) {
         return skip_level(pass, level);
     }

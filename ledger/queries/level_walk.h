@@ -11,12 +11,22 @@
 typedef bool (*level_visit)(void *context, struct stock_key level, struct bytes value,
                             struct bytes cursor);
 
+/* Returns true if the walk needs this level. Otherwise sets `target` to a later key, before which
+ * it needs none, or leaves `target` empty to end the walk. Must not call the store. */
+typedef bool (*level_select)(const void *selection, struct stock_key level,
+                             struct ledger_key *target);
+/* The level_select for a struct ledger_level_set. */
+bool level_select_from_set(const void *selection, struct stock_key level,
+                           struct ledger_key *target);
+
 struct level_walk {
     struct ledger *ledger;
     enum ledger_kind kind; /* STOCK, or another kind that has the same keys */
     uint8_t list_type;
-    struct bytes prefix;                        /* of the keys */
-    uint32_t warehouse;                         /* 0 for all */
+    struct bytes prefix; /* of the keys */
+    uint32_t warehouse;  /* 0 for all */
+    level_select select; /* may be NULL */
+    const void *selection;
     uint64_t max_work;                          /* in records, like LIMIT_PAGE_RECORDS */
     const struct ledger_yield_hook *yield_hook; /* called while levels are skipped; may be NULL */
     struct error *error;

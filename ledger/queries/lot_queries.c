@@ -235,6 +235,8 @@ bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filte
                  .list_type = LEDGER_KIND_STOCK,
                  .prefix = buffer_bytes(&prefix),
                  .warehouse = filter->warehouse,
+                 .select = level_select_from_set,
+                 .selection = &filter->levels,
                  .max_work = LIMIT_PAGE_RECORDS,
                  .error = error},
         .filter = filter,

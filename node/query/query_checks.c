@@ -129,6 +129,15 @@ static bool check_keys(Holdfast__V1__StockKey *const *keys, size_t count, struct
     return true;
 }
 
+static bool check_page_of_keys(Holdfast__V1__StockKey *const *keys, size_t count,
+                               struct error *error)
+{
+    if (count > LIMIT_PAGE_ROWS) {
+        return error_set(error, "%zu keys: at most %d are allowed", count, LIMIT_PAGE_ROWS);
+    }
+    return check_keys(keys, count, error);
+}
+
 bool query_encode_limits(const Holdfast__V1__CheckStockRequest *request, struct buffer *out,
                          struct error *error)
 {
@@ -252,6 +261,21 @@ bool query_check_batch_get_items(const void *decoded, struct error *error)
     return check_skus(request->skus, request->n_skus, LIMIT_PAGE_ROWS, error);
 }
 
+bool query_check_search_skus(const void *decoded, struct error *error)
+{
+    const Holdfast__V1__SearchSkusRequest *request = decoded;
+    if (request->n_terms > LIMIT_PAGE_ROWS) {
+        return error_set(error, "%zu terms: 1 to %d are allowed", request->n_terms,
+                         LIMIT_PAGE_ROWS);
+    }
+    for (size_t i = 0; i < request->n_terms; i++) {
+        if (!check_id("the term", request->terms[i], error)) {
+            return error_wrap(error, "terms[%zu]", i);
+        }
+    }
+    return true;
+}
+
 bool query_check_list_orders(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListOrdersRequest *request = decoded;
@@ -295,10 +319,14 @@ bool query_check_list_history(const void *decoded, struct error *error)
         (request->sku_prefix[0] != '\0' || request->after_log_index != 0)) {
         return error_set(error, "sku_prefix and after_log_index require by_stock_level");
     }
+    if (!request->by_stock_level && request->n_keys != 0) {
+        return error_set(error, "keys requires all_skus and by_stock_level");
+    }
     /* Listing all SKUs must be explicit, so that a client cannot request it by omitting the SKU
      * accidentally. */
     bool may_lack_sku = request->all_skus || request->order_id[0] != '\0';
     return (may_lack_sku || check_id("sku", request->sku, error)) &&
+           check_page_of_keys(request->keys, request->n_keys, error) &&
            check_range(request->since, request->until, error);
 }
 
@@ -311,9 +339,18 @@ bool query_check_sum_history(const void *decoded, struct error *error)
 bool query_check_list_past_stock(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListPastStockRequest *request = decoded;
-    if (request->n_keys > LIMIT_PAGE_ROWS) {
-        return error_set(error, "%zu keys: at most %d are allowed", request->n_keys,
-                         LIMIT_PAGE_ROWS);
-    }
-    return check_keys(request->keys, request->n_keys, error);
+    return check_page_of_keys(request->keys, request->n_keys, error);
+}
+
+bool query_check_list_lots(const void *decoded, struct error *error)
+{
+    const Holdfast__V1__ListLotsRequest *request = decoded;
+    return request->n_keys <= LIMIT_PAGE_ROWS ||
+           error_set(error, "%zu keys: at most %d are allowed", request->n_keys, LIMIT_PAGE_ROWS);
+}
+
+bool query_check_list_lot_stock(const void *decoded, struct error *error)
+{
+    const Holdfast__V1__ListLotStockRequest *request = decoded;
+    return check_page_of_keys(request->keys, request->n_keys, error);
 }

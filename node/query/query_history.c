@@ -20,7 +20,8 @@
 struct changes {
     struct page page;
     Holdfast__V1__HistoryRow **rows;
-    uint32_t transfers; /* number of rows that need that lookup */
+    uint32_t transfers;              /* number of rows that need that lookup */
+    Holdfast__V1__HistoryRow__Op op; /* the only one to list; 0 for all */
 };
 
 /* Adds a row to the page, unless the caller may not see it. Like all visitors in this file, it
@@ -30,7 +31,8 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
 {
     struct changes *changes = context;
     struct page *page = &changes->page;
-    if (!query_shows(page->run, sku, warehouse)) {
+    bool is_other_op = changes->op != 0 && changes->op != (Holdfast__V1__HistoryRow__Op)row->op;
+    if (is_other_op || !query_shows(page->run, sku, warehouse)) {
         return true;
     }
     /* Limit the lookups for one page, by shrinking the page so that it ends with this row. */
@@ -118,7 +120,7 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListHistoryRequest *request = decoded;
     Holdfast__V1__ListHistoryResponse response = HOLDFAST__V1__LIST_HISTORY_RESPONSE__INIT;
-    struct changes changes = {.page = page_of(run, request->page_size)};
+    struct changes changes = {.page = page_of(run, request->page_size), .op = request->op};
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer resume_cursor = {0};
     Google__Protobuf__Timestamp incomplete;
@@ -129,6 +131,7 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
         .by_level = request->by_stock_level,
         .sku_prefix = query_levels(run, request->sku_prefix, request->warehouse).sku_prefix,
         .after_index = request->after_log_index,
+        .levels = page_level_set(run, request->keys, request->n_keys),
         .order_id = bytes_of_string(request->order_id),
         .actor = bytes_of_string(request->actor),
         .since_ms = query_time_ms(request->since),

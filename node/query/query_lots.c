@@ -166,7 +166,8 @@ bool query_run_list_lot_stock(struct query_run *run, const void *decoded)
                                 .sku_prefix = bytes_of_string(request->sku_prefix),
                                 .warehouse = request->warehouse,
                                 .lot = bytes_of_string(request->lot),
-                                .needs_lots = !lists_unassigned(request)};
+                                .needs_lots = !lists_unassigned(request),
+                                .levels = page_level_set(run, request->keys, request->n_keys)};
     struct lot_stock_page list = {page_of(run, request->page_size), request};
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer resume_cursor = {0};

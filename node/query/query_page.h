@@ -9,6 +9,7 @@
 #include "page_token.h"
 #include "query_parts.h"
 #include "requests/reply.h"
+#include "requests/reply_parts.h"
 #include "sealed_token.h"
 
 struct page {
@@ -31,6 +32,18 @@ static inline struct page page_of(struct query_run *run, int32_t page_size)
 {
     return (struct page){.run = run,
                          .size = page_size != 0 ? (uint32_t)page_size : DEFAULT_PAGE_ROWS};
+}
+
+/* Converts the `keys` of a list's request. */
+static inline struct ledger_level_set
+page_level_set(const struct query_run *run, Holdfast__V1__StockKey *const *given, size_t count)
+{
+    struct stock_key *keys = must_alloc(run->arena, count * sizeof *keys);
+    for (size_t i = 0; i < count; i++) {
+        keys[i] = (struct stock_key){bytes_of_string(given[i]->sku),
+                                     ledger_warehouse(given[i]->warehouse)};
+    }
+    return ledger_level_set_of(keys, count);
 }
 
 /* Counts a row and returns true if it fits in the page. The cursor of the row that fills the page

@@ -36,6 +36,7 @@ def requests_of(shop):
         "GetItem": {"sku": skus[0]},
         "BatchGetItems": {"skus": skus},
         "SearchItems": {"query": "mug"},
+        "SearchSkus": {"terms": [sku.swapcase() for sku in skus], "whole": True},
         "GetWarehouse": {"warehouse": 1},
         "ListWarehouses": {},
         "ListQuotas": {},

@@ -58,6 +58,7 @@ static void add_reads(struct buffer *out)
         {&holdfast__v1__list_waiting_adjustments_request__descriptor, "{\"pageSize\":1}"},
         {&holdfast__v1__get_warehouse_request__descriptor, "{\"warehouse\":1}"},
         {&holdfast__v1__list_warehouses_request__descriptor, "{}"},
+        {&holdfast__v1__search_skus_request__descriptor, "{\"terms\":[\"a\"],\"whole\":true}"},
         {&holdfast__v1__list_quotas_request__descriptor, "{\"sku\":\"A\",\"channel\":\"app\"}"},
         {&holdfast__v1__list_lots_request__descriptor, "{\"pageSize\":1}"},
         {&holdfast__v1__list_lot_stock_request__descriptor, "{\"sku\":\"A\"}"},

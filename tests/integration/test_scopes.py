@@ -286,6 +286,7 @@ class Scopes(AccessCase):
         self.assertEqual([row.sku for row in till("SearchItems", query="tea").items], [self.sku])
         for rows in (
             till("ListStock").stocks,
+            till("SearchSkus", terms=[self.sku.swapcase()]).keys,
             till("ListHistory", all_skus=True).rows,
             till("SumHistory").stocks,
             till("ListPastStock", at=ago(-0.001)).stocks,

@@ -654,7 +654,7 @@ func (x LotStock_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LotStock_State.Descriptor instead.
 func (LotStock_State) EnumDescriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{92, 0}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{95, 0}
 }
 
 type UnverifiedStock_Reason int32
@@ -706,7 +706,7 @@ func (x UnverifiedStock_Reason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use UnverifiedStock_Reason.Descriptor instead.
 func (UnverifiedStock_Reason) EnumDescriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{97, 0}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{100, 0}
 }
 
 type Count_State int32
@@ -758,7 +758,7 @@ func (x Count_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Count_State.Descriptor instead.
 func (Count_State) EnumDescriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{111, 0}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{114, 0}
 }
 
 type ListCountLinesRequest_Which int32
@@ -807,7 +807,7 @@ func (x ListCountLinesRequest_Which) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ListCountLinesRequest_Which.Descriptor instead.
 func (ListCountLinesRequest_Which) EnumDescriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{117, 0}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{120, 0}
 }
 
 type Setting_Kind int32
@@ -856,7 +856,7 @@ func (x Setting_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Setting_Kind.Descriptor instead.
 func (Setting_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{119, 0}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{122, 0}
 }
 
 type HistoryRow_Op int32
@@ -1012,7 +1012,7 @@ func (x HistoryRow_Op) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HistoryRow_Op.Descriptor instead.
 func (HistoryRow_Op) EnumDescriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{131, 0}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{134, 0}
 }
 
 type Line struct {
@@ -11785,6 +11785,166 @@ func (x *SearchItemsResponse) GetAge() *durationpb.Duration {
 	return nil
 }
 
+type SearchSkusRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Terms         []string               `protobuf:"bytes,1,rep,name=terms,proto3" json:"terms,omitempty"`                        // 1 to 1,000; a SKU must begin with one of them
+	Whole         bool                   `protobuf:"varint,2,opt,name=whole,proto3" json:"whole,omitempty"`                       // a SKU must equal a term instead, apart from ASCII spaces and punctuation
+	PageSize      int32                  `protobuf:"varint,4,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
+	PageToken     string                 `protobuf:"bytes,5,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	Consistency   Consistency            `protobuf:"varint,6,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
+	MinLogIndex   uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
+	MaxAge        *durationpb.Duration   `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SearchSkusRequest) Reset() {
+	*x = SearchSkusRequest{}
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[81]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SearchSkusRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SearchSkusRequest) ProtoMessage() {}
+
+func (x *SearchSkusRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[81]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SearchSkusRequest.ProtoReflect.Descriptor instead.
+func (*SearchSkusRequest) Descriptor() ([]byte, []int) {
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{81}
+}
+
+func (x *SearchSkusRequest) GetTerms() []string {
+	if x != nil {
+		return x.Terms
+	}
+	return nil
+}
+
+func (x *SearchSkusRequest) GetWhole() bool {
+	if x != nil {
+		return x.Whole
+	}
+	return false
+}
+
+func (x *SearchSkusRequest) GetPageSize() int32 {
+	if x != nil {
+		return x.PageSize
+	}
+	return 0
+}
+
+func (x *SearchSkusRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+func (x *SearchSkusRequest) GetConsistency() Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return Consistency_LINEARIZABLE
+}
+
+func (x *SearchSkusRequest) GetMinLogIndex() uint64 {
+	if x != nil {
+		return x.MinLogIndex
+	}
+	return 0
+}
+
+func (x *SearchSkusRequest) GetMaxAge() *durationpb.Duration {
+	if x != nil {
+		return x.MaxAge
+	}
+	return nil
+}
+
+type SearchSkusResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Keys          []*StockKey            `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`                                          // by SKU; for each one, the first stock level that the caller may read, even if retired
+	NextPageToken string                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"` // empty on the last page; earlier pages may be short or empty
+	LogIndex      uint64                 `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
+	Age           *durationpb.Duration   `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SearchSkusResponse) Reset() {
+	*x = SearchSkusResponse{}
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[82]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SearchSkusResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SearchSkusResponse) ProtoMessage() {}
+
+func (x *SearchSkusResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[82]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SearchSkusResponse.ProtoReflect.Descriptor instead.
+func (*SearchSkusResponse) Descriptor() ([]byte, []int) {
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{82}
+}
+
+func (x *SearchSkusResponse) GetKeys() []*StockKey {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *SearchSkusResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+func (x *SearchSkusResponse) GetLogIndex() uint64 {
+	if x != nil {
+		return x.LogIndex
+	}
+	return 0
+}
+
+func (x *SearchSkusResponse) GetAge() *durationpb.Duration {
+	if x != nil {
+		return x.Age
+	}
+	return nil
+}
+
 type Warehouse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Warehouse     uint32                 `protobuf:"varint,1,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
@@ -11803,7 +11963,7 @@ type Warehouse struct {
 
 func (x *Warehouse) Reset() {
 	*x = Warehouse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[81]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11815,7 +11975,7 @@ func (x *Warehouse) String() string {
 func (*Warehouse) ProtoMessage() {}
 
 func (x *Warehouse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[81]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11828,7 +11988,7 @@ func (x *Warehouse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warehouse.ProtoReflect.Descriptor instead.
 func (*Warehouse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{81}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Warehouse) GetWarehouse() uint32 {
@@ -11913,7 +12073,7 @@ type GetWarehouseRequest struct {
 
 func (x *GetWarehouseRequest) Reset() {
 	*x = GetWarehouseRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[82]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11925,7 +12085,7 @@ func (x *GetWarehouseRequest) String() string {
 func (*GetWarehouseRequest) ProtoMessage() {}
 
 func (x *GetWarehouseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[82]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11938,7 +12098,7 @@ func (x *GetWarehouseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWarehouseRequest.ProtoReflect.Descriptor instead.
 func (*GetWarehouseRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{82}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *GetWarehouseRequest) GetWarehouse() uint32 {
@@ -11981,7 +12141,7 @@ type GetWarehouseResponse struct {
 
 func (x *GetWarehouseResponse) Reset() {
 	*x = GetWarehouseResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[83]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11993,7 +12153,7 @@ func (x *GetWarehouseResponse) String() string {
 func (*GetWarehouseResponse) ProtoMessage() {}
 
 func (x *GetWarehouseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[83]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12006,7 +12166,7 @@ func (x *GetWarehouseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWarehouseResponse.ProtoReflect.Descriptor instead.
 func (*GetWarehouseResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{83}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *GetWarehouseResponse) GetVerdict() Verdict {
@@ -12050,7 +12210,7 @@ type ListWarehousesRequest struct {
 
 func (x *ListWarehousesRequest) Reset() {
 	*x = ListWarehousesRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[84]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12062,7 +12222,7 @@ func (x *ListWarehousesRequest) String() string {
 func (*ListWarehousesRequest) ProtoMessage() {}
 
 func (x *ListWarehousesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[84]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12075,7 +12235,7 @@ func (x *ListWarehousesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWarehousesRequest.ProtoReflect.Descriptor instead.
 func (*ListWarehousesRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{84}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ListWarehousesRequest) GetPageSize() int32 {
@@ -12125,7 +12285,7 @@ type ListWarehousesResponse struct {
 
 func (x *ListWarehousesResponse) Reset() {
 	*x = ListWarehousesResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[85]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12137,7 +12297,7 @@ func (x *ListWarehousesResponse) String() string {
 func (*ListWarehousesResponse) ProtoMessage() {}
 
 func (x *ListWarehousesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[85]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12150,7 +12310,7 @@ func (x *ListWarehousesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWarehousesResponse.ProtoReflect.Descriptor instead.
 func (*ListWarehousesResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{85}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ListWarehousesResponse) GetWarehouses() []*Warehouse {
@@ -12204,7 +12364,7 @@ type Quota struct {
 
 func (x *Quota) Reset() {
 	*x = Quota{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[86]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12216,7 +12376,7 @@ func (x *Quota) String() string {
 func (*Quota) ProtoMessage() {}
 
 func (x *Quota) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[86]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12229,7 +12389,7 @@ func (x *Quota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quota.ProtoReflect.Descriptor instead.
 func (*Quota) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{86}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Quota) GetSku() string {
@@ -12339,7 +12499,7 @@ type ListQuotasRequest struct {
 
 func (x *ListQuotasRequest) Reset() {
 	*x = ListQuotasRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[87]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12351,7 +12511,7 @@ func (x *ListQuotasRequest) String() string {
 func (*ListQuotasRequest) ProtoMessage() {}
 
 func (x *ListQuotasRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[87]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12364,7 +12524,7 @@ func (x *ListQuotasRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuotasRequest.ProtoReflect.Descriptor instead.
 func (*ListQuotasRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{87}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ListQuotasRequest) GetPageSize() int32 {
@@ -12435,7 +12595,7 @@ type ListQuotasResponse struct {
 
 func (x *ListQuotasResponse) Reset() {
 	*x = ListQuotasResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[88]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12447,7 +12607,7 @@ func (x *ListQuotasResponse) String() string {
 func (*ListQuotasResponse) ProtoMessage() {}
 
 func (x *ListQuotasResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[88]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12460,7 +12620,7 @@ func (x *ListQuotasResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuotasResponse.ProtoReflect.Descriptor instead.
 func (*ListQuotasResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{88}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ListQuotasResponse) GetQuotas() []*Quota {
@@ -12506,7 +12666,7 @@ type Lot struct {
 
 func (x *Lot) Reset() {
 	*x = Lot{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[89]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12518,7 +12678,7 @@ func (x *Lot) String() string {
 func (*Lot) ProtoMessage() {}
 
 func (x *Lot) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[89]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12531,7 +12691,7 @@ func (x *Lot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lot.ProtoReflect.Descriptor instead.
 func (*Lot) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{89}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Lot) GetSku() string {
@@ -12576,24 +12736,79 @@ func (x *Lot) GetRecalledAt() *timestamppb.Timestamp {
 	return nil
 }
 
-type ListLotsRequest struct {
+type LotKey struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	PageSize      int32                  `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
-	PageToken     string                 `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	Consistency   Consistency            `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	Sku           string                 `protobuf:"bytes,4,opt,name=sku,proto3" json:"sku,omitempty"`                              // empty: all SKUs
-	SkuPrefix     string                 `protobuf:"bytes,5,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // only SKUs with this prefix
-	Lot           string                 `protobuf:"bytes,6,opt,name=lot,proto3" json:"lot,omitempty"`                              // empty: all lots
-	RecalledOnly  bool                   `protobuf:"varint,7,opt,name=recalled_only,json=recalledOnly,proto3" json:"recalled_only,omitempty"`
-	MinLogIndex   uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
-	MaxAge        *durationpb.Duration   `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
+	Sku           string                 `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`
+	Lot           string                 `protobuf:"bytes,2,opt,name=lot,proto3" json:"lot,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LotKey) Reset() {
+	*x = LotKey{}
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[92]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LotKey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LotKey) ProtoMessage() {}
+
+func (x *LotKey) ProtoReflect() protoreflect.Message {
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[92]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LotKey.ProtoReflect.Descriptor instead.
+func (*LotKey) Descriptor() ([]byte, []int) {
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{92}
+}
+
+func (x *LotKey) GetSku() string {
+	if x != nil {
+		return x.Sku
+	}
+	return ""
+}
+
+func (x *LotKey) GetLot() string {
+	if x != nil {
+		return x.Lot
+	}
+	return ""
+}
+
+type ListLotsRequest struct {
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	PageSize     int32                  `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
+	PageToken    string                 `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	Consistency  Consistency            `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
+	Sku          string                 `protobuf:"bytes,4,opt,name=sku,proto3" json:"sku,omitempty"`                              // empty: all SKUs
+	SkuPrefix    string                 `protobuf:"bytes,5,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // only SKUs with this prefix
+	Lot          string                 `protobuf:"bytes,6,opt,name=lot,proto3" json:"lot,omitempty"`                              // empty: all lots
+	RecalledOnly bool                   `protobuf:"varint,7,opt,name=recalled_only,json=recalledOnly,proto3" json:"recalled_only,omitempty"`
+	// At most 1,000. Only these lots, in this order and in one page; unknown ones are omitted. Excludes page_token, sku,
+	// sku_prefix and lot.
+	Keys          []*LotKey            `protobuf:"bytes,8,rep,name=keys,proto3" json:"keys,omitempty"`
+	MinLogIndex   uint64               `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
+	MaxAge        *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListLotsRequest) Reset() {
 	*x = ListLotsRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[90]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12605,7 +12820,7 @@ func (x *ListLotsRequest) String() string {
 func (*ListLotsRequest) ProtoMessage() {}
 
 func (x *ListLotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[90]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12618,7 +12833,7 @@ func (x *ListLotsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLotsRequest.ProtoReflect.Descriptor instead.
 func (*ListLotsRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{90}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ListLotsRequest) GetPageSize() int32 {
@@ -12670,6 +12885,13 @@ func (x *ListLotsRequest) GetRecalledOnly() bool {
 	return false
 }
 
+func (x *ListLotsRequest) GetKeys() []*LotKey {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
 func (x *ListLotsRequest) GetMinLogIndex() uint64 {
 	if x != nil {
 		return x.MinLogIndex
@@ -12696,7 +12918,7 @@ type ListLotsResponse struct {
 
 func (x *ListLotsResponse) Reset() {
 	*x = ListLotsResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[91]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12708,7 +12930,7 @@ func (x *ListLotsResponse) String() string {
 func (*ListLotsResponse) ProtoMessage() {}
 
 func (x *ListLotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[91]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12721,7 +12943,7 @@ func (x *ListLotsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLotsResponse.ProtoReflect.Descriptor instead.
 func (*ListLotsResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{91}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ListLotsResponse) GetLots() []*Lot {
@@ -12772,7 +12994,7 @@ type LotStock struct {
 
 func (x *LotStock) Reset() {
 	*x = LotStock{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[92]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12784,7 +13006,7 @@ func (x *LotStock) String() string {
 func (*LotStock) ProtoMessage() {}
 
 func (x *LotStock) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[92]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12797,7 +13019,7 @@ func (x *LotStock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotStock.ProtoReflect.Descriptor instead.
 func (*LotStock) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{92}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *LotStock) GetSku() string {
@@ -12888,6 +13110,7 @@ type ListLotStockRequest struct {
 	Warehouse     uint32                 `protobuf:"varint,6,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                             // 0: all warehouses
 	Lot           string                 `protobuf:"bytes,7,opt,name=lot,proto3" json:"lot,omitempty"`                                          // empty: all lots
 	ExpiresBefore *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=expires_before,json=expiresBefore,proto3" json:"expires_before,omitempty"` // only lots with an earlier expires_at
+	Keys          []*StockKey            `protobuf:"bytes,9,rep,name=keys,proto3" json:"keys,omitempty"`                                        // only these stock levels, at most 1,000
 	MinLogIndex   uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 	MaxAge        *durationpb.Duration   `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -12896,7 +13119,7 @@ type ListLotStockRequest struct {
 
 func (x *ListLotStockRequest) Reset() {
 	*x = ListLotStockRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[93]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12908,7 +13131,7 @@ func (x *ListLotStockRequest) String() string {
 func (*ListLotStockRequest) ProtoMessage() {}
 
 func (x *ListLotStockRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[93]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12921,7 +13144,7 @@ func (x *ListLotStockRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLotStockRequest.ProtoReflect.Descriptor instead.
 func (*ListLotStockRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{93}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ListLotStockRequest) GetPageSize() int32 {
@@ -12980,6 +13203,13 @@ func (x *ListLotStockRequest) GetExpiresBefore() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *ListLotStockRequest) GetKeys() []*StockKey {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
 func (x *ListLotStockRequest) GetMinLogIndex() uint64 {
 	if x != nil {
 		return x.MinLogIndex
@@ -13008,7 +13238,7 @@ type ListLotStockResponse struct {
 
 func (x *ListLotStockResponse) Reset() {
 	*x = ListLotStockResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[94]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13020,7 +13250,7 @@ func (x *ListLotStockResponse) String() string {
 func (*ListLotStockResponse) ProtoMessage() {}
 
 func (x *ListLotStockResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[94]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13033,7 +13263,7 @@ func (x *ListLotStockResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLotStockResponse.ProtoReflect.Descriptor instead.
 func (*ListLotStockResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{94}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ListLotStockResponse) GetRows() []*LotStock {
@@ -13080,7 +13310,7 @@ type TraceLotRequest struct {
 
 func (x *TraceLotRequest) Reset() {
 	*x = TraceLotRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[95]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13092,7 +13322,7 @@ func (x *TraceLotRequest) String() string {
 func (*TraceLotRequest) ProtoMessage() {}
 
 func (x *TraceLotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[95]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13105,7 +13335,7 @@ func (x *TraceLotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceLotRequest.ProtoReflect.Descriptor instead.
 func (*TraceLotRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{95}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *TraceLotRequest) GetPageSize() int32 {
@@ -13180,7 +13410,7 @@ type TraceLotResponse struct {
 
 func (x *TraceLotResponse) Reset() {
 	*x = TraceLotResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[96]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13192,7 +13422,7 @@ func (x *TraceLotResponse) String() string {
 func (*TraceLotResponse) ProtoMessage() {}
 
 func (x *TraceLotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[96]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13205,7 +13435,7 @@ func (x *TraceLotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceLotResponse.ProtoReflect.Descriptor instead.
 func (*TraceLotResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{96}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *TraceLotResponse) GetVerdict() Verdict {
@@ -13267,7 +13497,7 @@ type UnverifiedStock struct {
 
 func (x *UnverifiedStock) Reset() {
 	*x = UnverifiedStock{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[97]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13279,7 +13509,7 @@ func (x *UnverifiedStock) String() string {
 func (*UnverifiedStock) ProtoMessage() {}
 
 func (x *UnverifiedStock) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[97]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13292,7 +13522,7 @@ func (x *UnverifiedStock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnverifiedStock.ProtoReflect.Descriptor instead.
 func (*UnverifiedStock) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{97}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *UnverifiedStock) GetSku() string {
@@ -13363,7 +13593,7 @@ type ListUnverifiedStockRequest struct {
 
 func (x *ListUnverifiedStockRequest) Reset() {
 	*x = ListUnverifiedStockRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[98]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13375,7 +13605,7 @@ func (x *ListUnverifiedStockRequest) String() string {
 func (*ListUnverifiedStockRequest) ProtoMessage() {}
 
 func (x *ListUnverifiedStockRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[98]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13388,7 +13618,7 @@ func (x *ListUnverifiedStockRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListUnverifiedStockRequest.ProtoReflect.Descriptor instead.
 func (*ListUnverifiedStockRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{98}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *ListUnverifiedStockRequest) GetPageSize() int32 {
@@ -13466,7 +13696,7 @@ type ListUnverifiedStockResponse struct {
 
 func (x *ListUnverifiedStockResponse) Reset() {
 	*x = ListUnverifiedStockResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[99]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13478,7 +13708,7 @@ func (x *ListUnverifiedStockResponse) String() string {
 func (*ListUnverifiedStockResponse) ProtoMessage() {}
 
 func (x *ListUnverifiedStockResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[99]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13491,7 +13721,7 @@ func (x *ListUnverifiedStockResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListUnverifiedStockResponse.ProtoReflect.Descriptor instead.
 func (*ListUnverifiedStockResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{99}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *ListUnverifiedStockResponse) GetRows() []*UnverifiedStock {
@@ -13532,7 +13762,7 @@ type Pool struct {
 
 func (x *Pool) Reset() {
 	*x = Pool{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[100]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13544,7 +13774,7 @@ func (x *Pool) String() string {
 func (*Pool) ProtoMessage() {}
 
 func (x *Pool) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[100]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13557,7 +13787,7 @@ func (x *Pool) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pool.ProtoReflect.Descriptor instead.
 func (*Pool) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{100}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Pool) GetPool() string {
@@ -13587,7 +13817,7 @@ type ListPoolsRequest struct {
 
 func (x *ListPoolsRequest) Reset() {
 	*x = ListPoolsRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[101]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13599,7 +13829,7 @@ func (x *ListPoolsRequest) String() string {
 func (*ListPoolsRequest) ProtoMessage() {}
 
 func (x *ListPoolsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[101]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13612,7 +13842,7 @@ func (x *ListPoolsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoolsRequest.ProtoReflect.Descriptor instead.
 func (*ListPoolsRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{101}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ListPoolsRequest) GetPageSize() int32 {
@@ -13662,7 +13892,7 @@ type ListPoolsResponse struct {
 
 func (x *ListPoolsResponse) Reset() {
 	*x = ListPoolsResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[102]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13674,7 +13904,7 @@ func (x *ListPoolsResponse) String() string {
 func (*ListPoolsResponse) ProtoMessage() {}
 
 func (x *ListPoolsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[102]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13687,7 +13917,7 @@ func (x *ListPoolsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoolsResponse.ProtoReflect.Descriptor instead.
 func (*ListPoolsResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{102}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ListPoolsResponse) GetPools() []*Pool {
@@ -13734,7 +13964,7 @@ type TransferProgress struct {
 
 func (x *TransferProgress) Reset() {
 	*x = TransferProgress{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[103]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13746,7 +13976,7 @@ func (x *TransferProgress) String() string {
 func (*TransferProgress) ProtoMessage() {}
 
 func (x *TransferProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[103]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13759,7 +13989,7 @@ func (x *TransferProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferProgress.ProtoReflect.Descriptor instead.
 func (*TransferProgress) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{103}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *TransferProgress) GetSku() string {
@@ -13832,7 +14062,7 @@ type TransferOnItsWay struct {
 
 func (x *TransferOnItsWay) Reset() {
 	*x = TransferOnItsWay{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[104]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13844,7 +14074,7 @@ func (x *TransferOnItsWay) String() string {
 func (*TransferOnItsWay) ProtoMessage() {}
 
 func (x *TransferOnItsWay) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[104]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13857,7 +14087,7 @@ func (x *TransferOnItsWay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferOnItsWay.ProtoReflect.Descriptor instead.
 func (*TransferOnItsWay) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{104}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *TransferOnItsWay) GetTransferId() string {
@@ -13965,7 +14195,7 @@ type GetTransferRequest struct {
 
 func (x *GetTransferRequest) Reset() {
 	*x = GetTransferRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[105]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13977,7 +14207,7 @@ func (x *GetTransferRequest) String() string {
 func (*GetTransferRequest) ProtoMessage() {}
 
 func (x *GetTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[105]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13990,7 +14220,7 @@ func (x *GetTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTransferRequest.ProtoReflect.Descriptor instead.
 func (*GetTransferRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{105}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *GetTransferRequest) GetTransferId() string {
@@ -14040,7 +14270,7 @@ type GetTransferResponse struct {
 
 func (x *GetTransferResponse) Reset() {
 	*x = GetTransferResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[106]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14052,7 +14282,7 @@ func (x *GetTransferResponse) String() string {
 func (*GetTransferResponse) ProtoMessage() {}
 
 func (x *GetTransferResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[106]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14065,7 +14295,7 @@ func (x *GetTransferResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTransferResponse.ProtoReflect.Descriptor instead.
 func (*GetTransferResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{106}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *GetTransferResponse) GetVerdict() Verdict {
@@ -14111,7 +14341,7 @@ type ListTransfersRequest struct {
 
 func (x *ListTransfersRequest) Reset() {
 	*x = ListTransfersRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[107]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14123,7 +14353,7 @@ func (x *ListTransfersRequest) String() string {
 func (*ListTransfersRequest) ProtoMessage() {}
 
 func (x *ListTransfersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[107]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14136,7 +14366,7 @@ func (x *ListTransfersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTransfersRequest.ProtoReflect.Descriptor instead.
 func (*ListTransfersRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{107}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ListTransfersRequest) GetPageSize() int32 {
@@ -14200,7 +14430,7 @@ type ListTransfersResponse struct {
 
 func (x *ListTransfersResponse) Reset() {
 	*x = ListTransfersResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[108]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14212,7 +14442,7 @@ func (x *ListTransfersResponse) String() string {
 func (*ListTransfersResponse) ProtoMessage() {}
 
 func (x *ListTransfersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[108]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14225,7 +14455,7 @@ func (x *ListTransfersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTransfersResponse.ProtoReflect.Descriptor instead.
 func (*ListTransfersResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{108}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ListTransfersResponse) GetTransfers() []*TransferOnItsWay {
@@ -14267,7 +14497,7 @@ type CountTotals struct {
 
 func (x *CountTotals) Reset() {
 	*x = CountTotals{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[109]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14279,7 +14509,7 @@ func (x *CountTotals) String() string {
 func (*CountTotals) ProtoMessage() {}
 
 func (x *CountTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[109]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14292,7 +14522,7 @@ func (x *CountTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTotals.ProtoReflect.Descriptor instead.
 func (*CountTotals) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{109}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *CountTotals) GetLines() uint32 {
@@ -14327,7 +14557,7 @@ type CountLineStatus struct {
 
 func (x *CountLineStatus) Reset() {
 	*x = CountLineStatus{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[110]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14339,7 +14569,7 @@ func (x *CountLineStatus) String() string {
 func (*CountLineStatus) ProtoMessage() {}
 
 func (x *CountLineStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[110]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14352,7 +14582,7 @@ func (x *CountLineStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountLineStatus.ProtoReflect.Descriptor instead.
 func (*CountLineStatus) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{110}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *CountLineStatus) GetSku() string {
@@ -14397,7 +14627,7 @@ type Count struct {
 
 func (x *Count) Reset() {
 	*x = Count{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[111]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14409,7 +14639,7 @@ func (x *Count) String() string {
 func (*Count) ProtoMessage() {}
 
 func (x *Count) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[111]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14422,7 +14652,7 @@ func (x *Count) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Count.ProtoReflect.Descriptor instead.
 func (*Count) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{111}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Count) GetCountId() string {
@@ -14523,7 +14753,7 @@ type CountedLine struct {
 
 func (x *CountedLine) Reset() {
 	*x = CountedLine{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[112]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14535,7 +14765,7 @@ func (x *CountedLine) String() string {
 func (*CountedLine) ProtoMessage() {}
 
 func (x *CountedLine) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[112]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14548,7 +14778,7 @@ func (x *CountedLine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountedLine.ProtoReflect.Descriptor instead.
 func (*CountedLine) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{112}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *CountedLine) GetSku() string {
@@ -14654,7 +14884,7 @@ type GetCountRequest struct {
 
 func (x *GetCountRequest) Reset() {
 	*x = GetCountRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[113]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14666,7 +14896,7 @@ func (x *GetCountRequest) String() string {
 func (*GetCountRequest) ProtoMessage() {}
 
 func (x *GetCountRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[113]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14679,7 +14909,7 @@ func (x *GetCountRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCountRequest.ProtoReflect.Descriptor instead.
 func (*GetCountRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{113}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *GetCountRequest) GetCountId() string {
@@ -14722,7 +14952,7 @@ type GetCountResponse struct {
 
 func (x *GetCountResponse) Reset() {
 	*x = GetCountResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[114]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14734,7 +14964,7 @@ func (x *GetCountResponse) String() string {
 func (*GetCountResponse) ProtoMessage() {}
 
 func (x *GetCountResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[114]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14747,7 +14977,7 @@ func (x *GetCountResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCountResponse.ProtoReflect.Descriptor instead.
 func (*GetCountResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{114}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *GetCountResponse) GetVerdict() Verdict {
@@ -14792,7 +15022,7 @@ type ListCountsRequest struct {
 
 func (x *ListCountsRequest) Reset() {
 	*x = ListCountsRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[115]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14804,7 +15034,7 @@ func (x *ListCountsRequest) String() string {
 func (*ListCountsRequest) ProtoMessage() {}
 
 func (x *ListCountsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[115]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14817,7 +15047,7 @@ func (x *ListCountsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCountsRequest.ProtoReflect.Descriptor instead.
 func (*ListCountsRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{115}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ListCountsRequest) GetPageSize() int32 {
@@ -14874,7 +15104,7 @@ type ListCountsResponse struct {
 
 func (x *ListCountsResponse) Reset() {
 	*x = ListCountsResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[116]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14886,7 +15116,7 @@ func (x *ListCountsResponse) String() string {
 func (*ListCountsResponse) ProtoMessage() {}
 
 func (x *ListCountsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[116]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14899,7 +15129,7 @@ func (x *ListCountsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCountsResponse.ProtoReflect.Descriptor instead.
 func (*ListCountsResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{116}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ListCountsResponse) GetCounts() []*Count {
@@ -14945,7 +15175,7 @@ type ListCountLinesRequest struct {
 
 func (x *ListCountLinesRequest) Reset() {
 	*x = ListCountLinesRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[117]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14957,7 +15187,7 @@ func (x *ListCountLinesRequest) String() string {
 func (*ListCountLinesRequest) ProtoMessage() {}
 
 func (x *ListCountLinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[117]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14970,7 +15200,7 @@ func (x *ListCountLinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCountLinesRequest.ProtoReflect.Descriptor instead.
 func (*ListCountLinesRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{117}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ListCountLinesRequest) GetCountId() string {
@@ -15035,7 +15265,7 @@ type ListCountLinesResponse struct {
 
 func (x *ListCountLinesResponse) Reset() {
 	*x = ListCountLinesResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[118]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15047,7 +15277,7 @@ func (x *ListCountLinesResponse) String() string {
 func (*ListCountLinesResponse) ProtoMessage() {}
 
 func (x *ListCountLinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[118]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15060,7 +15290,7 @@ func (x *ListCountLinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCountLinesResponse.ProtoReflect.Descriptor instead.
 func (*ListCountLinesResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{118}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ListCountLinesResponse) GetVerdict() Verdict {
@@ -15114,7 +15344,7 @@ type Setting struct {
 
 func (x *Setting) Reset() {
 	*x = Setting{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[119]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15126,7 +15356,7 @@ func (x *Setting) String() string {
 func (*Setting) ProtoMessage() {}
 
 func (x *Setting) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[119]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15139,7 +15369,7 @@ func (x *Setting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Setting.ProtoReflect.Descriptor instead.
 func (*Setting) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{119}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Setting) GetName() string {
@@ -15209,7 +15439,7 @@ type GetSettingsRequest struct {
 
 func (x *GetSettingsRequest) Reset() {
 	*x = GetSettingsRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[120]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15221,7 +15451,7 @@ func (x *GetSettingsRequest) String() string {
 func (*GetSettingsRequest) ProtoMessage() {}
 
 func (x *GetSettingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[120]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15234,7 +15464,7 @@ func (x *GetSettingsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetSettingsRequest.ProtoReflect.Descriptor instead.
 func (*GetSettingsRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{120}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *GetSettingsRequest) GetConsistency() Consistency {
@@ -15271,7 +15501,7 @@ type GetSettingsResponse struct {
 
 func (x *GetSettingsResponse) Reset() {
 	*x = GetSettingsResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[121]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15283,7 +15513,7 @@ func (x *GetSettingsResponse) String() string {
 func (*GetSettingsResponse) ProtoMessage() {}
 
 func (x *GetSettingsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[121]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15296,7 +15526,7 @@ func (x *GetSettingsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetSettingsResponse.ProtoReflect.Descriptor instead.
 func (*GetSettingsResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{121}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *GetSettingsResponse) GetSettings() []*Setting {
@@ -15350,7 +15580,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[122]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15362,7 +15592,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[122]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15375,7 +15605,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{122}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *User) GetUser() string {
@@ -15442,7 +15672,7 @@ type IdentifyRequest struct {
 
 func (x *IdentifyRequest) Reset() {
 	*x = IdentifyRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[123]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15454,7 +15684,7 @@ func (x *IdentifyRequest) String() string {
 func (*IdentifyRequest) ProtoMessage() {}
 
 func (x *IdentifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[123]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15467,7 +15697,7 @@ func (x *IdentifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentifyRequest.ProtoReflect.Descriptor instead.
 func (*IdentifyRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{123}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{126}
 }
 
 type IdentifyResponse struct {
@@ -15480,7 +15710,7 @@ type IdentifyResponse struct {
 
 func (x *IdentifyResponse) Reset() {
 	*x = IdentifyResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[124]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15492,7 +15722,7 @@ func (x *IdentifyResponse) String() string {
 func (*IdentifyResponse) ProtoMessage() {}
 
 func (x *IdentifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[124]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15505,7 +15735,7 @@ func (x *IdentifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentifyResponse.ProtoReflect.Descriptor instead.
 func (*IdentifyResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{124}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *IdentifyResponse) GetUser() string {
@@ -15535,7 +15765,7 @@ type ListUsersRequest struct {
 
 func (x *ListUsersRequest) Reset() {
 	*x = ListUsersRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[125]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15547,7 +15777,7 @@ func (x *ListUsersRequest) String() string {
 func (*ListUsersRequest) ProtoMessage() {}
 
 func (x *ListUsersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[125]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15560,7 +15790,7 @@ func (x *ListUsersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListUsersRequest.ProtoReflect.Descriptor instead.
 func (*ListUsersRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{125}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *ListUsersRequest) GetPageSize() int32 {
@@ -15610,7 +15840,7 @@ type ListUsersResponse struct {
 
 func (x *ListUsersResponse) Reset() {
 	*x = ListUsersResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[126]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15622,7 +15852,7 @@ func (x *ListUsersResponse) String() string {
 func (*ListUsersResponse) ProtoMessage() {}
 
 func (x *ListUsersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[126]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15635,7 +15865,7 @@ func (x *ListUsersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListUsersResponse.ProtoReflect.Descriptor instead.
 func (*ListUsersResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{126}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *ListUsersResponse) GetUsers() []*User {
@@ -15678,7 +15908,7 @@ type GetOrderRequest struct {
 
 func (x *GetOrderRequest) Reset() {
 	*x = GetOrderRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[127]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15690,7 +15920,7 @@ func (x *GetOrderRequest) String() string {
 func (*GetOrderRequest) ProtoMessage() {}
 
 func (x *GetOrderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[127]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15703,7 +15933,7 @@ func (x *GetOrderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOrderRequest.ProtoReflect.Descriptor instead.
 func (*GetOrderRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{127}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *GetOrderRequest) GetOrderId() string {
@@ -15746,7 +15976,7 @@ type GetOrderResponse struct {
 
 func (x *GetOrderResponse) Reset() {
 	*x = GetOrderResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[128]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15758,7 +15988,7 @@ func (x *GetOrderResponse) String() string {
 func (*GetOrderResponse) ProtoMessage() {}
 
 func (x *GetOrderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[128]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15771,7 +16001,7 @@ func (x *GetOrderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOrderResponse.ProtoReflect.Descriptor instead.
 func (*GetOrderResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{128}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *GetOrderResponse) GetVerdict() Verdict {
@@ -15826,7 +16056,7 @@ type ListOrdersRequest struct {
 
 func (x *ListOrdersRequest) Reset() {
 	*x = ListOrdersRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[129]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15838,7 +16068,7 @@ func (x *ListOrdersRequest) String() string {
 func (*ListOrdersRequest) ProtoMessage() {}
 
 func (x *ListOrdersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[129]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15851,7 +16081,7 @@ func (x *ListOrdersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListOrdersRequest.ProtoReflect.Descriptor instead.
 func (*ListOrdersRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{129}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *ListOrdersRequest) GetPageSize() int32 {
@@ -15944,7 +16174,7 @@ type ListOrdersResponse struct {
 
 func (x *ListOrdersResponse) Reset() {
 	*x = ListOrdersResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[130]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15956,7 +16186,7 @@ func (x *ListOrdersResponse) String() string {
 func (*ListOrdersResponse) ProtoMessage() {}
 
 func (x *ListOrdersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[130]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15969,7 +16199,7 @@ func (x *ListOrdersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListOrdersResponse.ProtoReflect.Descriptor instead.
 func (*ListOrdersResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{130}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *ListOrdersResponse) GetOrders() []*Order {
@@ -16075,7 +16305,7 @@ type HistoryRow struct {
 
 func (x *HistoryRow) Reset() {
 	*x = HistoryRow{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[131]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16087,7 +16317,7 @@ func (x *HistoryRow) String() string {
 func (*HistoryRow) ProtoMessage() {}
 
 func (x *HistoryRow) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[131]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16100,7 +16330,7 @@ func (x *HistoryRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryRow.ProtoReflect.Descriptor instead.
 func (*HistoryRow) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{131}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *HistoryRow) GetLogIndex() uint64 {
@@ -16552,6 +16782,8 @@ type ListHistoryRequest struct {
 	ByStockLevel  bool                 `protobuf:"varint,13,opt,name=by_stock_level,json=byStockLevel,proto3" json:"by_stock_level,omitempty"`
 	SkuPrefix     string               `protobuf:"bytes,14,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"`                // with by_stock_level: only SKUs with this prefix
 	AfterLogIndex uint64               `protobuf:"varint,15,opt,name=after_log_index,json=afterLogIndex,proto3" json:"after_log_index,omitempty"` // with by_stock_level: only changes with a higher log_index
+	Keys          []*StockKey          `protobuf:"bytes,16,rep,name=keys,proto3" json:"keys,omitempty"`                                           // with by_stock_level: only these stock levels, at most 1,000
+	Op            HistoryRow_Op        `protobuf:"varint,17,opt,name=op,proto3,enum=holdfast.v1.HistoryRow_Op" json:"op,omitempty"`               // only this operation
 	MaxAge        *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -16559,7 +16791,7 @@ type ListHistoryRequest struct {
 
 func (x *ListHistoryRequest) Reset() {
 	*x = ListHistoryRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[132]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16571,7 +16803,7 @@ func (x *ListHistoryRequest) String() string {
 func (*ListHistoryRequest) ProtoMessage() {}
 
 func (x *ListHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[132]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16584,7 +16816,7 @@ func (x *ListHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListHistoryRequest.ProtoReflect.Descriptor instead.
 func (*ListHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{132}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *ListHistoryRequest) GetSku() string {
@@ -16692,6 +16924,20 @@ func (x *ListHistoryRequest) GetAfterLogIndex() uint64 {
 	return 0
 }
 
+func (x *ListHistoryRequest) GetKeys() []*StockKey {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *ListHistoryRequest) GetOp() HistoryRow_Op {
+	if x != nil {
+		return x.Op
+	}
+	return HistoryRow_OP_UNSPECIFIED
+}
+
 func (x *ListHistoryRequest) GetMaxAge() *durationpb.Duration {
 	if x != nil {
 		return x.MaxAge
@@ -16714,7 +16960,7 @@ type ListHistoryResponse struct {
 
 func (x *ListHistoryResponse) Reset() {
 	*x = ListHistoryResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[133]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16726,7 +16972,7 @@ func (x *ListHistoryResponse) String() string {
 func (*ListHistoryResponse) ProtoMessage() {}
 
 func (x *ListHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[133]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16739,7 +16985,7 @@ func (x *ListHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListHistoryResponse.ProtoReflect.Descriptor instead.
 func (*ListHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{133}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *ListHistoryResponse) GetVerdict() Verdict {
@@ -16802,7 +17048,7 @@ type SumHistoryRequest struct {
 
 func (x *SumHistoryRequest) Reset() {
 	*x = SumHistoryRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[134]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16814,7 +17060,7 @@ func (x *SumHistoryRequest) String() string {
 func (*SumHistoryRequest) ProtoMessage() {}
 
 func (x *SumHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[134]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16827,7 +17073,7 @@ func (x *SumHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SumHistoryRequest.ProtoReflect.Descriptor instead.
 func (*SumHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{134}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *SumHistoryRequest) GetSku() string {
@@ -16918,7 +17164,7 @@ type KindSum struct {
 
 func (x *KindSum) Reset() {
 	*x = KindSum{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[135]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16930,7 +17176,7 @@ func (x *KindSum) String() string {
 func (*KindSum) ProtoMessage() {}
 
 func (x *KindSum) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[135]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16943,7 +17189,7 @@ func (x *KindSum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KindSum.ProtoReflect.Descriptor instead.
 func (*KindSum) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{135}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *KindSum) GetOp() HistoryRow_Op {
@@ -17013,7 +17259,7 @@ type StockMovements struct {
 
 func (x *StockMovements) Reset() {
 	*x = StockMovements{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[136]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17025,7 +17271,7 @@ func (x *StockMovements) String() string {
 func (*StockMovements) ProtoMessage() {}
 
 func (x *StockMovements) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[136]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17038,7 +17284,7 @@ func (x *StockMovements) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StockMovements.ProtoReflect.Descriptor instead.
 func (*StockMovements) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{136}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *StockMovements) GetSku() string {
@@ -17076,7 +17322,7 @@ type SumHistoryResponse struct {
 
 func (x *SumHistoryResponse) Reset() {
 	*x = SumHistoryResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[137]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17088,7 +17334,7 @@ func (x *SumHistoryResponse) String() string {
 func (*SumHistoryResponse) ProtoMessage() {}
 
 func (x *SumHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[137]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17101,7 +17347,7 @@ func (x *SumHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SumHistoryResponse.ProtoReflect.Descriptor instead.
 func (*SumHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{137}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *SumHistoryResponse) GetVerdict() Verdict {
@@ -17161,7 +17407,7 @@ type ListPastStockRequest struct {
 
 func (x *ListPastStockRequest) Reset() {
 	*x = ListPastStockRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[138]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17173,7 +17419,7 @@ func (x *ListPastStockRequest) String() string {
 func (*ListPastStockRequest) ProtoMessage() {}
 
 func (x *ListPastStockRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[138]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17186,7 +17432,7 @@ func (x *ListPastStockRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPastStockRequest.ProtoReflect.Descriptor instead.
 func (*ListPastStockRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{138}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *ListPastStockRequest) GetAt() *timestamppb.Timestamp {
@@ -17252,7 +17498,7 @@ type PastStock struct {
 
 func (x *PastStock) Reset() {
 	*x = PastStock{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[139]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17264,7 +17510,7 @@ func (x *PastStock) String() string {
 func (*PastStock) ProtoMessage() {}
 
 func (x *PastStock) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[139]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17277,7 +17523,7 @@ func (x *PastStock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PastStock.ProtoReflect.Descriptor instead.
 func (*PastStock) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{139}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *PastStock) GetSku() string {
@@ -17334,7 +17580,7 @@ type ListPastStockResponse struct {
 
 func (x *ListPastStockResponse) Reset() {
 	*x = ListPastStockResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[140]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17346,7 +17592,7 @@ func (x *ListPastStockResponse) String() string {
 func (*ListPastStockResponse) ProtoMessage() {}
 
 func (x *ListPastStockResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[140]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17359,7 +17605,7 @@ func (x *ListPastStockResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPastStockResponse.ProtoReflect.Descriptor instead.
 func (*ListPastStockResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{140}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *ListPastStockResponse) GetStocks() []*PastStock {
@@ -17426,7 +17672,7 @@ type GetReportRequest struct {
 
 func (x *GetReportRequest) Reset() {
 	*x = GetReportRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[141]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17438,7 +17684,7 @@ func (x *GetReportRequest) String() string {
 func (*GetReportRequest) ProtoMessage() {}
 
 func (x *GetReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[141]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17451,7 +17697,7 @@ func (x *GetReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetReportRequest.ProtoReflect.Descriptor instead.
 func (*GetReportRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{141}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *GetReportRequest) GetKind() ReportKind {
@@ -17592,7 +17838,7 @@ type ReasonUnits struct {
 
 func (x *ReasonUnits) Reset() {
 	*x = ReasonUnits{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[142]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17604,7 +17850,7 @@ func (x *ReasonUnits) String() string {
 func (*ReasonUnits) ProtoMessage() {}
 
 func (x *ReasonUnits) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[142]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17617,7 +17863,7 @@ func (x *ReasonUnits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReasonUnits.ProtoReflect.Descriptor instead.
 func (*ReasonUnits) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{142}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *ReasonUnits) GetReason() string {
@@ -17678,7 +17924,7 @@ type MovementSummary struct {
 
 func (x *MovementSummary) Reset() {
 	*x = MovementSummary{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[143]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17690,7 +17936,7 @@ func (x *MovementSummary) String() string {
 func (*MovementSummary) ProtoMessage() {}
 
 func (x *MovementSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[143]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17703,7 +17949,7 @@ func (x *MovementSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MovementSummary.ProtoReflect.Descriptor instead.
 func (*MovementSummary) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{143}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *MovementSummary) GetOpening() int64 {
@@ -17860,7 +18106,7 @@ type ReorderAdvice struct {
 
 func (x *ReorderAdvice) Reset() {
 	*x = ReorderAdvice{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[144]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17872,7 +18118,7 @@ func (x *ReorderAdvice) String() string {
 func (*ReorderAdvice) ProtoMessage() {}
 
 func (x *ReorderAdvice) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[144]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17885,7 +18131,7 @@ func (x *ReorderAdvice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReorderAdvice.ProtoReflect.Descriptor instead.
 func (*ReorderAdvice) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{144}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *ReorderAdvice) GetWeeklyForecast() float64 {
@@ -17971,7 +18217,7 @@ type CountAccuracy struct {
 
 func (x *CountAccuracy) Reset() {
 	*x = CountAccuracy{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[145]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17983,7 +18229,7 @@ func (x *CountAccuracy) String() string {
 func (*CountAccuracy) ProtoMessage() {}
 
 func (x *CountAccuracy) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[145]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17996,7 +18242,7 @@ func (x *CountAccuracy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountAccuracy.ProtoReflect.Descriptor instead.
 func (*CountAccuracy) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{145}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *CountAccuracy) GetLines() uint64 {
@@ -18071,7 +18317,7 @@ type ReportRow struct {
 
 func (x *ReportRow) Reset() {
 	*x = ReportRow{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[146]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18083,7 +18329,7 @@ func (x *ReportRow) String() string {
 func (*ReportRow) ProtoMessage() {}
 
 func (x *ReportRow) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[146]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18096,7 +18342,7 @@ func (x *ReportRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRow.ProtoReflect.Descriptor instead.
 func (*ReportRow) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{146}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ReportRow) GetSku() string {
@@ -18306,7 +18552,7 @@ type ReportDay struct {
 
 func (x *ReportDay) Reset() {
 	*x = ReportDay{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[147]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18318,7 +18564,7 @@ func (x *ReportDay) String() string {
 func (*ReportDay) ProtoMessage() {}
 
 func (x *ReportDay) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[147]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18331,7 +18577,7 @@ func (x *ReportDay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportDay.ProtoReflect.Descriptor instead.
 func (*ReportDay) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{147}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ReportDay) GetSince() *timestamppb.Timestamp {
@@ -18375,7 +18621,7 @@ type ReportClass struct {
 
 func (x *ReportClass) Reset() {
 	*x = ReportClass{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[148]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18387,7 +18633,7 @@ func (x *ReportClass) String() string {
 func (*ReportClass) ProtoMessage() {}
 
 func (x *ReportClass) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[148]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18400,7 +18646,7 @@ func (x *ReportClass) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportClass.ProtoReflect.Descriptor instead.
 func (*ReportClass) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{148}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ReportClass) GetAbcClass() string {
@@ -18453,7 +18699,7 @@ type GetReportResponse struct {
 
 func (x *GetReportResponse) Reset() {
 	*x = GetReportResponse{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[149]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18465,7 +18711,7 @@ func (x *GetReportResponse) String() string {
 func (*GetReportResponse) ProtoMessage() {}
 
 func (x *GetReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[149]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18478,7 +18724,7 @@ func (x *GetReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetReportResponse.ProtoReflect.Descriptor instead.
 func (*GetReportResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{149}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *GetReportResponse) GetRows() []*ReportRow {
@@ -18615,7 +18861,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[150]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18627,7 +18873,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[150]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18640,7 +18886,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{150}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *WatchRequest) GetPosition() string {
@@ -18714,7 +18960,7 @@ type WarehouseChange struct {
 
 func (x *WarehouseChange) Reset() {
 	*x = WarehouseChange{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[151]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18726,7 +18972,7 @@ func (x *WarehouseChange) String() string {
 func (*WarehouseChange) ProtoMessage() {}
 
 func (x *WarehouseChange) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[151]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18739,7 +18985,7 @@ func (x *WarehouseChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WarehouseChange.ProtoReflect.Descriptor instead.
 func (*WarehouseChange) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{151}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *WarehouseChange) GetEnabled() bool {
@@ -18800,7 +19046,7 @@ type WatchEvent struct {
 
 func (x *WatchEvent) Reset() {
 	*x = WatchEvent{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[152]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18812,7 +19058,7 @@ func (x *WatchEvent) String() string {
 func (*WatchEvent) ProtoMessage() {}
 
 func (x *WatchEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[152]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18825,7 +19071,7 @@ func (x *WatchEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchEvent.ProtoReflect.Descriptor instead.
 func (*WatchEvent) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{152}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *WatchEvent) GetPosition() string {
@@ -18888,7 +19134,7 @@ type User_Token struct {
 
 func (x *User_Token) Reset() {
 	*x = User_Token{}
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[153]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18900,7 +19146,7 @@ func (x *User_Token) String() string {
 func (*User_Token) ProtoMessage() {}
 
 func (x *User_Token) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_ledger_proto_msgTypes[153]
+	mi := &file_holdfast_v1_ledger_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18913,7 +19159,7 @@ func (x *User_Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User_Token.ProtoReflect.Descriptor instead.
 func (*User_Token) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{122, 0}
+	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{125, 0}
 }
 
 func (x *User_Token) GetId() string {
@@ -20075,6 +20321,22 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1b\n" +
 	"\tlog_index\x18\x03 \x01(\x04R\blogIndex\x12+\n" +
 	"\x03age\x18\n" +
+	" \x01(\v2\x19.google.protobuf.DurationR\x03age\"\x8f\x02\n" +
+	"\x11SearchSkusRequest\x12\x14\n" +
+	"\x05terms\x18\x01 \x03(\tR\x05terms\x12\x14\n" +
+	"\x05whole\x18\x02 \x01(\bR\x05whole\x12\x1b\n" +
+	"\tpage_size\x18\x04 \x01(\x05R\bpageSize\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\x05 \x01(\tR\tpageToken\x12:\n" +
+	"\vconsistency\x18\x06 \x01(\x0e2\x18.holdfast.v1.ConsistencyR\vconsistency\x12\"\n" +
+	"\rmin_log_index\x18\n" +
+	" \x01(\x04R\vminLogIndex\x122\n" +
+	"\amax_age\x18\x1e \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\"\xb1\x01\n" +
+	"\x12SearchSkusResponse\x12)\n" +
+	"\x04keys\x18\x01 \x03(\v2\x15.holdfast.v1.StockKeyR\x04keys\x12&\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x1b\n" +
+	"\tlog_index\x18\x03 \x01(\x04R\blogIndex\x12+\n" +
+	"\x03age\x18\n" +
 	" \x01(\v2\x19.google.protobuf.DurationR\x03age\"\xd0\x02\n" +
 	"\tWarehouse\x12\x1c\n" +
 	"\twarehouse\x18\x01 \x01(\rR\twarehouse\x12\x12\n" +
@@ -20159,7 +20421,10 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"expires_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\x1a\n" +
 	"\brecalled\x18\x05 \x01(\bR\brecalled\x12;\n" +
 	"\vrecalled_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
-	"recalledAt\"\xc9\x02\n" +
+	"recalledAt\",\n" +
+	"\x06LotKey\x12\x10\n" +
+	"\x03sku\x18\x01 \x01(\tR\x03sku\x12\x10\n" +
+	"\x03lot\x18\x02 \x01(\tR\x03lot\"\xf2\x02\n" +
 	"\x0fListLotsRequest\x12\x1b\n" +
 	"\tpage_size\x18\x01 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
@@ -20169,7 +20434,8 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\n" +
 	"sku_prefix\x18\x05 \x01(\tR\tskuPrefix\x12\x10\n" +
 	"\x03lot\x18\x06 \x01(\tR\x03lot\x12#\n" +
-	"\rrecalled_only\x18\a \x01(\bR\frecalledOnly\x12\"\n" +
+	"\rrecalled_only\x18\a \x01(\bR\frecalledOnly\x12'\n" +
+	"\x04keys\x18\b \x03(\v2\x13.holdfast.v1.LotKeyR\x04keys\x12\"\n" +
 	"\rmin_log_index\x18\n" +
 	" \x01(\x04R\vminLogIndex\x122\n" +
 	"\amax_age\x18\x1e \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\"\xaa\x01\n" +
@@ -20199,7 +20465,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\tAVAILABLE\x10\x01\x12\x0f\n" +
 	"\vSHORT_DATED\x10\x02\x12\v\n" +
 	"\aEXPIRED\x10\x03\x12\f\n" +
-	"\bRECALLED\x10\x04\"\x89\x03\n" +
+	"\bRECALLED\x10\x04\"\xb4\x03\n" +
 	"\x13ListLotStockRequest\x12\x1b\n" +
 	"\tpage_size\x18\x01 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
@@ -20210,7 +20476,8 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"sku_prefix\x18\x05 \x01(\tR\tskuPrefix\x12\x1c\n" +
 	"\twarehouse\x18\x06 \x01(\rR\twarehouse\x12\x10\n" +
 	"\x03lot\x18\a \x01(\tR\x03lot\x12A\n" +
-	"\x0eexpires_before\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\rexpiresBefore\x12\"\n" +
+	"\x0eexpires_before\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\rexpiresBefore\x12)\n" +
+	"\x04keys\x18\t \x03(\v2\x15.holdfast.v1.StockKeyR\x04keys\x12\"\n" +
 	"\rmin_log_index\x18\n" +
 	" \x01(\x04R\vminLogIndex\x122\n" +
 	"\amax_age\x18\x1e \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\"\xb3\x01\n" +
@@ -20652,7 +20919,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\fBLOCKED_SALE\x10'B\x0e\n" +
 	"\fknown_beforeB\r\n" +
 	"\vknown_afterB\x0e\n" +
-	"\fknown_origin\"\xd4\x04\n" +
+	"\fknown_origin\"\xab\x05\n" +
 	"\x12ListHistoryRequest\x12\x10\n" +
 	"\x03sku\x18\x01 \x01(\tR\x03sku\x12\x1c\n" +
 	"\twarehouse\x18\x02 \x01(\rR\twarehouse\x12\x1b\n" +
@@ -20671,7 +20938,9 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\x0eby_stock_level\x18\r \x01(\bR\fbyStockLevel\x12\x1d\n" +
 	"\n" +
 	"sku_prefix\x18\x0e \x01(\tR\tskuPrefix\x12&\n" +
-	"\x0fafter_log_index\x18\x0f \x01(\x04R\rafterLogIndex\x122\n" +
+	"\x0fafter_log_index\x18\x0f \x01(\x04R\rafterLogIndex\x12)\n" +
+	"\x04keys\x18\x10 \x03(\v2\x15.holdfast.v1.StockKeyR\x04keys\x12*\n" +
+	"\x02op\x18\x11 \x01(\x0e2\x1a.holdfast.v1.HistoryRow.OpR\x02op\x122\n" +
 	"\amax_age\x18\x1e \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\"\xab\x02\n" +
 	"\x13ListHistoryResponse\x12.\n" +
 	"\averdict\x18\x01 \x01(\x0e2\x14.holdfast.v1.VerdictR\averdict\x12+\n" +
@@ -20964,7 +21233,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\x11REPORT_KIND_RATES\x10\x06\x12\x18\n" +
 	"\x14REPORT_KIND_OVERVIEW\x10\a\x12\x15\n" +
 	"\x11REPORT_KIND_STOCK\x10\b\x12\x19\n" +
-	"\x15REPORT_KIND_MOVEMENTS\x10\t2\xa7-\n" +
+	"\x15REPORT_KIND_MOVEMENTS\x10\t2\xfb-\n" +
 	"\x06Ledger\x12D\n" +
 	"\bSetStock\x12\x1c.holdfast.v1.SetStockRequest\x1a\x1a.holdfast.v1.CommandResult\x12J\n" +
 	"\vAdjustStock\x12\x1f.holdfast.v1.AdjustStockRequest\x1a\x1a.holdfast.v1.CommandResult\x12V\n" +
@@ -21020,7 +21289,9 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\x16ListWaitingAdjustments\x12*.holdfast.v1.ListWaitingAdjustmentsRequest\x1a+.holdfast.v1.ListWaitingAdjustmentsResponse\"\x03\x90\x02\x01\x12I\n" +
 	"\aGetItem\x12\x1b.holdfast.v1.GetItemRequest\x1a\x1c.holdfast.v1.GetItemResponse\"\x03\x90\x02\x01\x12[\n" +
 	"\rBatchGetItems\x12!.holdfast.v1.BatchGetItemsRequest\x1a\".holdfast.v1.BatchGetItemsResponse\"\x03\x90\x02\x01\x12U\n" +
-	"\vSearchItems\x12\x1f.holdfast.v1.SearchItemsRequest\x1a .holdfast.v1.SearchItemsResponse\"\x03\x90\x02\x01\x12X\n" +
+	"\vSearchItems\x12\x1f.holdfast.v1.SearchItemsRequest\x1a .holdfast.v1.SearchItemsResponse\"\x03\x90\x02\x01\x12R\n" +
+	"\n" +
+	"SearchSkus\x12\x1e.holdfast.v1.SearchSkusRequest\x1a\x1f.holdfast.v1.SearchSkusResponse\"\x03\x90\x02\x01\x12X\n" +
 	"\fGetWarehouse\x12 .holdfast.v1.GetWarehouseRequest\x1a!.holdfast.v1.GetWarehouseResponse\"\x03\x90\x02\x01\x12^\n" +
 	"\x0eListWarehouses\x12\".holdfast.v1.ListWarehousesRequest\x1a#.holdfast.v1.ListWarehousesResponse\"\x03\x90\x02\x01\x12R\n" +
 	"\n" +
@@ -21062,7 +21333,7 @@ func file_holdfast_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_holdfast_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_holdfast_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 154)
+var file_holdfast_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 157)
 var file_holdfast_v1_ledger_proto_goTypes = []any{
 	(Verdict)(0),                           // 0: holdfast.v1.Verdict
 	(Condition)(0),                         // 1: holdfast.v1.Condition
@@ -21159,215 +21430,218 @@ var file_holdfast_v1_ledger_proto_goTypes = []any{
 	(*BatchGetItemsResponse)(nil),          // 92: holdfast.v1.BatchGetItemsResponse
 	(*SearchItemsRequest)(nil),             // 93: holdfast.v1.SearchItemsRequest
 	(*SearchItemsResponse)(nil),            // 94: holdfast.v1.SearchItemsResponse
-	(*Warehouse)(nil),                      // 95: holdfast.v1.Warehouse
-	(*GetWarehouseRequest)(nil),            // 96: holdfast.v1.GetWarehouseRequest
-	(*GetWarehouseResponse)(nil),           // 97: holdfast.v1.GetWarehouseResponse
-	(*ListWarehousesRequest)(nil),          // 98: holdfast.v1.ListWarehousesRequest
-	(*ListWarehousesResponse)(nil),         // 99: holdfast.v1.ListWarehousesResponse
-	(*Quota)(nil),                          // 100: holdfast.v1.Quota
-	(*ListQuotasRequest)(nil),              // 101: holdfast.v1.ListQuotasRequest
-	(*ListQuotasResponse)(nil),             // 102: holdfast.v1.ListQuotasResponse
-	(*Lot)(nil),                            // 103: holdfast.v1.Lot
-	(*ListLotsRequest)(nil),                // 104: holdfast.v1.ListLotsRequest
-	(*ListLotsResponse)(nil),               // 105: holdfast.v1.ListLotsResponse
-	(*LotStock)(nil),                       // 106: holdfast.v1.LotStock
-	(*ListLotStockRequest)(nil),            // 107: holdfast.v1.ListLotStockRequest
-	(*ListLotStockResponse)(nil),           // 108: holdfast.v1.ListLotStockResponse
-	(*TraceLotRequest)(nil),                // 109: holdfast.v1.TraceLotRequest
-	(*TraceLotResponse)(nil),               // 110: holdfast.v1.TraceLotResponse
-	(*UnverifiedStock)(nil),                // 111: holdfast.v1.UnverifiedStock
-	(*ListUnverifiedStockRequest)(nil),     // 112: holdfast.v1.ListUnverifiedStockRequest
-	(*ListUnverifiedStockResponse)(nil),    // 113: holdfast.v1.ListUnverifiedStockResponse
-	(*Pool)(nil),                           // 114: holdfast.v1.Pool
-	(*ListPoolsRequest)(nil),               // 115: holdfast.v1.ListPoolsRequest
-	(*ListPoolsResponse)(nil),              // 116: holdfast.v1.ListPoolsResponse
-	(*TransferProgress)(nil),               // 117: holdfast.v1.TransferProgress
-	(*TransferOnItsWay)(nil),               // 118: holdfast.v1.TransferOnItsWay
-	(*GetTransferRequest)(nil),             // 119: holdfast.v1.GetTransferRequest
-	(*GetTransferResponse)(nil),            // 120: holdfast.v1.GetTransferResponse
-	(*ListTransfersRequest)(nil),           // 121: holdfast.v1.ListTransfersRequest
-	(*ListTransfersResponse)(nil),          // 122: holdfast.v1.ListTransfersResponse
-	(*CountTotals)(nil),                    // 123: holdfast.v1.CountTotals
-	(*CountLineStatus)(nil),                // 124: holdfast.v1.CountLineStatus
-	(*Count)(nil),                          // 125: holdfast.v1.Count
-	(*CountedLine)(nil),                    // 126: holdfast.v1.CountedLine
-	(*GetCountRequest)(nil),                // 127: holdfast.v1.GetCountRequest
-	(*GetCountResponse)(nil),               // 128: holdfast.v1.GetCountResponse
-	(*ListCountsRequest)(nil),              // 129: holdfast.v1.ListCountsRequest
-	(*ListCountsResponse)(nil),             // 130: holdfast.v1.ListCountsResponse
-	(*ListCountLinesRequest)(nil),          // 131: holdfast.v1.ListCountLinesRequest
-	(*ListCountLinesResponse)(nil),         // 132: holdfast.v1.ListCountLinesResponse
-	(*Setting)(nil),                        // 133: holdfast.v1.Setting
-	(*GetSettingsRequest)(nil),             // 134: holdfast.v1.GetSettingsRequest
-	(*GetSettingsResponse)(nil),            // 135: holdfast.v1.GetSettingsResponse
-	(*User)(nil),                           // 136: holdfast.v1.User
-	(*IdentifyRequest)(nil),                // 137: holdfast.v1.IdentifyRequest
-	(*IdentifyResponse)(nil),               // 138: holdfast.v1.IdentifyResponse
-	(*ListUsersRequest)(nil),               // 139: holdfast.v1.ListUsersRequest
-	(*ListUsersResponse)(nil),              // 140: holdfast.v1.ListUsersResponse
-	(*GetOrderRequest)(nil),                // 141: holdfast.v1.GetOrderRequest
-	(*GetOrderResponse)(nil),               // 142: holdfast.v1.GetOrderResponse
-	(*ListOrdersRequest)(nil),              // 143: holdfast.v1.ListOrdersRequest
-	(*ListOrdersResponse)(nil),             // 144: holdfast.v1.ListOrdersResponse
-	(*HistoryRow)(nil),                     // 145: holdfast.v1.HistoryRow
-	(*ListHistoryRequest)(nil),             // 146: holdfast.v1.ListHistoryRequest
-	(*ListHistoryResponse)(nil),            // 147: holdfast.v1.ListHistoryResponse
-	(*SumHistoryRequest)(nil),              // 148: holdfast.v1.SumHistoryRequest
-	(*KindSum)(nil),                        // 149: holdfast.v1.KindSum
-	(*StockMovements)(nil),                 // 150: holdfast.v1.StockMovements
-	(*SumHistoryResponse)(nil),             // 151: holdfast.v1.SumHistoryResponse
-	(*ListPastStockRequest)(nil),           // 152: holdfast.v1.ListPastStockRequest
-	(*PastStock)(nil),                      // 153: holdfast.v1.PastStock
-	(*ListPastStockResponse)(nil),          // 154: holdfast.v1.ListPastStockResponse
-	(*GetReportRequest)(nil),               // 155: holdfast.v1.GetReportRequest
-	(*ReasonUnits)(nil),                    // 156: holdfast.v1.ReasonUnits
-	(*MovementSummary)(nil),                // 157: holdfast.v1.MovementSummary
-	(*ReorderAdvice)(nil),                  // 158: holdfast.v1.ReorderAdvice
-	(*CountAccuracy)(nil),                  // 159: holdfast.v1.CountAccuracy
-	(*ReportRow)(nil),                      // 160: holdfast.v1.ReportRow
-	(*ReportDay)(nil),                      // 161: holdfast.v1.ReportDay
-	(*ReportClass)(nil),                    // 162: holdfast.v1.ReportClass
-	(*GetReportResponse)(nil),              // 163: holdfast.v1.GetReportResponse
-	(*WatchRequest)(nil),                   // 164: holdfast.v1.WatchRequest
-	(*WarehouseChange)(nil),                // 165: holdfast.v1.WarehouseChange
-	(*WatchEvent)(nil),                     // 166: holdfast.v1.WatchEvent
-	(*User_Token)(nil),                     // 167: holdfast.v1.User.Token
-	(*timestamppb.Timestamp)(nil),          // 168: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),            // 169: google.protobuf.Duration
+	(*SearchSkusRequest)(nil),              // 95: holdfast.v1.SearchSkusRequest
+	(*SearchSkusResponse)(nil),             // 96: holdfast.v1.SearchSkusResponse
+	(*Warehouse)(nil),                      // 97: holdfast.v1.Warehouse
+	(*GetWarehouseRequest)(nil),            // 98: holdfast.v1.GetWarehouseRequest
+	(*GetWarehouseResponse)(nil),           // 99: holdfast.v1.GetWarehouseResponse
+	(*ListWarehousesRequest)(nil),          // 100: holdfast.v1.ListWarehousesRequest
+	(*ListWarehousesResponse)(nil),         // 101: holdfast.v1.ListWarehousesResponse
+	(*Quota)(nil),                          // 102: holdfast.v1.Quota
+	(*ListQuotasRequest)(nil),              // 103: holdfast.v1.ListQuotasRequest
+	(*ListQuotasResponse)(nil),             // 104: holdfast.v1.ListQuotasResponse
+	(*Lot)(nil),                            // 105: holdfast.v1.Lot
+	(*LotKey)(nil),                         // 106: holdfast.v1.LotKey
+	(*ListLotsRequest)(nil),                // 107: holdfast.v1.ListLotsRequest
+	(*ListLotsResponse)(nil),               // 108: holdfast.v1.ListLotsResponse
+	(*LotStock)(nil),                       // 109: holdfast.v1.LotStock
+	(*ListLotStockRequest)(nil),            // 110: holdfast.v1.ListLotStockRequest
+	(*ListLotStockResponse)(nil),           // 111: holdfast.v1.ListLotStockResponse
+	(*TraceLotRequest)(nil),                // 112: holdfast.v1.TraceLotRequest
+	(*TraceLotResponse)(nil),               // 113: holdfast.v1.TraceLotResponse
+	(*UnverifiedStock)(nil),                // 114: holdfast.v1.UnverifiedStock
+	(*ListUnverifiedStockRequest)(nil),     // 115: holdfast.v1.ListUnverifiedStockRequest
+	(*ListUnverifiedStockResponse)(nil),    // 116: holdfast.v1.ListUnverifiedStockResponse
+	(*Pool)(nil),                           // 117: holdfast.v1.Pool
+	(*ListPoolsRequest)(nil),               // 118: holdfast.v1.ListPoolsRequest
+	(*ListPoolsResponse)(nil),              // 119: holdfast.v1.ListPoolsResponse
+	(*TransferProgress)(nil),               // 120: holdfast.v1.TransferProgress
+	(*TransferOnItsWay)(nil),               // 121: holdfast.v1.TransferOnItsWay
+	(*GetTransferRequest)(nil),             // 122: holdfast.v1.GetTransferRequest
+	(*GetTransferResponse)(nil),            // 123: holdfast.v1.GetTransferResponse
+	(*ListTransfersRequest)(nil),           // 124: holdfast.v1.ListTransfersRequest
+	(*ListTransfersResponse)(nil),          // 125: holdfast.v1.ListTransfersResponse
+	(*CountTotals)(nil),                    // 126: holdfast.v1.CountTotals
+	(*CountLineStatus)(nil),                // 127: holdfast.v1.CountLineStatus
+	(*Count)(nil),                          // 128: holdfast.v1.Count
+	(*CountedLine)(nil),                    // 129: holdfast.v1.CountedLine
+	(*GetCountRequest)(nil),                // 130: holdfast.v1.GetCountRequest
+	(*GetCountResponse)(nil),               // 131: holdfast.v1.GetCountResponse
+	(*ListCountsRequest)(nil),              // 132: holdfast.v1.ListCountsRequest
+	(*ListCountsResponse)(nil),             // 133: holdfast.v1.ListCountsResponse
+	(*ListCountLinesRequest)(nil),          // 134: holdfast.v1.ListCountLinesRequest
+	(*ListCountLinesResponse)(nil),         // 135: holdfast.v1.ListCountLinesResponse
+	(*Setting)(nil),                        // 136: holdfast.v1.Setting
+	(*GetSettingsRequest)(nil),             // 137: holdfast.v1.GetSettingsRequest
+	(*GetSettingsResponse)(nil),            // 138: holdfast.v1.GetSettingsResponse
+	(*User)(nil),                           // 139: holdfast.v1.User
+	(*IdentifyRequest)(nil),                // 140: holdfast.v1.IdentifyRequest
+	(*IdentifyResponse)(nil),               // 141: holdfast.v1.IdentifyResponse
+	(*ListUsersRequest)(nil),               // 142: holdfast.v1.ListUsersRequest
+	(*ListUsersResponse)(nil),              // 143: holdfast.v1.ListUsersResponse
+	(*GetOrderRequest)(nil),                // 144: holdfast.v1.GetOrderRequest
+	(*GetOrderResponse)(nil),               // 145: holdfast.v1.GetOrderResponse
+	(*ListOrdersRequest)(nil),              // 146: holdfast.v1.ListOrdersRequest
+	(*ListOrdersResponse)(nil),             // 147: holdfast.v1.ListOrdersResponse
+	(*HistoryRow)(nil),                     // 148: holdfast.v1.HistoryRow
+	(*ListHistoryRequest)(nil),             // 149: holdfast.v1.ListHistoryRequest
+	(*ListHistoryResponse)(nil),            // 150: holdfast.v1.ListHistoryResponse
+	(*SumHistoryRequest)(nil),              // 151: holdfast.v1.SumHistoryRequest
+	(*KindSum)(nil),                        // 152: holdfast.v1.KindSum
+	(*StockMovements)(nil),                 // 153: holdfast.v1.StockMovements
+	(*SumHistoryResponse)(nil),             // 154: holdfast.v1.SumHistoryResponse
+	(*ListPastStockRequest)(nil),           // 155: holdfast.v1.ListPastStockRequest
+	(*PastStock)(nil),                      // 156: holdfast.v1.PastStock
+	(*ListPastStockResponse)(nil),          // 157: holdfast.v1.ListPastStockResponse
+	(*GetReportRequest)(nil),               // 158: holdfast.v1.GetReportRequest
+	(*ReasonUnits)(nil),                    // 159: holdfast.v1.ReasonUnits
+	(*MovementSummary)(nil),                // 160: holdfast.v1.MovementSummary
+	(*ReorderAdvice)(nil),                  // 161: holdfast.v1.ReorderAdvice
+	(*CountAccuracy)(nil),                  // 162: holdfast.v1.CountAccuracy
+	(*ReportRow)(nil),                      // 163: holdfast.v1.ReportRow
+	(*ReportDay)(nil),                      // 164: holdfast.v1.ReportDay
+	(*ReportClass)(nil),                    // 165: holdfast.v1.ReportClass
+	(*GetReportResponse)(nil),              // 166: holdfast.v1.GetReportResponse
+	(*WatchRequest)(nil),                   // 167: holdfast.v1.WatchRequest
+	(*WarehouseChange)(nil),                // 168: holdfast.v1.WarehouseChange
+	(*WatchEvent)(nil),                     // 169: holdfast.v1.WatchEvent
+	(*User_Token)(nil),                     // 170: holdfast.v1.User.Token
+	(*timestamppb.Timestamp)(nil),          // 171: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),            // 172: google.protobuf.Duration
 }
 var file_holdfast_v1_ledger_proto_depIdxs = []int32{
-	168, // 0: holdfast.v1.PurchaseLimit.until:type_name -> google.protobuf.Timestamp
-	168, // 1: holdfast.v1.NamedLot.expires_at:type_name -> google.protobuf.Timestamp
-	168, // 2: holdfast.v1.Stock.created_at:type_name -> google.protobuf.Timestamp
-	168, // 3: holdfast.v1.Stock.updated_at:type_name -> google.protobuf.Timestamp
-	168, // 4: holdfast.v1.Stock.counted_at:type_name -> google.protobuf.Timestamp
-	168, // 5: holdfast.v1.Stock.observed_at:type_name -> google.protobuf.Timestamp
-	169, // 6: holdfast.v1.Stock.min_shelf_life:type_name -> google.protobuf.Duration
-	169, // 7: holdfast.v1.Stock.shipping_window:type_name -> google.protobuf.Duration
+	171, // 0: holdfast.v1.PurchaseLimit.until:type_name -> google.protobuf.Timestamp
+	171, // 1: holdfast.v1.NamedLot.expires_at:type_name -> google.protobuf.Timestamp
+	171, // 2: holdfast.v1.Stock.created_at:type_name -> google.protobuf.Timestamp
+	171, // 3: holdfast.v1.Stock.updated_at:type_name -> google.protobuf.Timestamp
+	171, // 4: holdfast.v1.Stock.counted_at:type_name -> google.protobuf.Timestamp
+	171, // 5: holdfast.v1.Stock.observed_at:type_name -> google.protobuf.Timestamp
+	172, // 6: holdfast.v1.Stock.min_shelf_life:type_name -> google.protobuf.Duration
+	172, // 7: holdfast.v1.Stock.shipping_window:type_name -> google.protobuf.Duration
 	17,  // 8: holdfast.v1.OrderLine.lots:type_name -> holdfast.v1.LotUnits
 	5,   // 9: holdfast.v1.Order.state:type_name -> holdfast.v1.Order.State
 	19,  // 10: holdfast.v1.Order.lines:type_name -> holdfast.v1.OrderLine
-	168, // 11: holdfast.v1.Order.created_at:type_name -> google.protobuf.Timestamp
-	168, // 12: holdfast.v1.Order.expires_at:type_name -> google.protobuf.Timestamp
-	168, // 13: holdfast.v1.Order.closed_at:type_name -> google.protobuf.Timestamp
-	168, // 14: holdfast.v1.Order.confirmed_at:type_name -> google.protobuf.Timestamp
+	171, // 11: holdfast.v1.Order.created_at:type_name -> google.protobuf.Timestamp
+	171, // 12: holdfast.v1.Order.expires_at:type_name -> google.protobuf.Timestamp
+	171, // 13: holdfast.v1.Order.closed_at:type_name -> google.protobuf.Timestamp
+	171, // 14: holdfast.v1.Order.confirmed_at:type_name -> google.protobuf.Timestamp
 	15,  // 15: holdfast.v1.Order.purchase_limits:type_name -> holdfast.v1.PurchaseLimit
 	0,   // 16: holdfast.v1.FailedLine.reason:type_name -> holdfast.v1.Verdict
 	0,   // 17: holdfast.v1.CommandResult.verdict:type_name -> holdfast.v1.Verdict
 	5,   // 18: holdfast.v1.CommandResult.order_state:type_name -> holdfast.v1.Order.State
-	168, // 19: holdfast.v1.CommandResult.expires_at:type_name -> google.protobuf.Timestamp
+	171, // 19: holdfast.v1.CommandResult.expires_at:type_name -> google.protobuf.Timestamp
 	21,  // 20: holdfast.v1.CommandResult.failed_lines:type_name -> holdfast.v1.FailedLine
 	18,  // 21: holdfast.v1.CommandResult.stock:type_name -> holdfast.v1.Stock
 	14,  // 22: holdfast.v1.CommandResult.placed_lines:type_name -> holdfast.v1.Line
-	123, // 23: holdfast.v1.CommandResult.count:type_name -> holdfast.v1.CountTotals
+	126, // 23: holdfast.v1.CommandResult.count:type_name -> holdfast.v1.CountTotals
 	14,  // 24: holdfast.v1.CommandResult.backordered_lines:type_name -> holdfast.v1.Line
 	29,  // 25: holdfast.v1.CommandResult.undo:type_name -> holdfast.v1.UndoTotals
 	14,  // 26: holdfast.v1.CommandResult.corrected_lines:type_name -> holdfast.v1.Line
 	17,  // 27: holdfast.v1.CommandResult.lots:type_name -> holdfast.v1.LotUnits
-	168, // 28: holdfast.v1.SetStockRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 29: holdfast.v1.SetStockRequest.as_of:type_name -> google.protobuf.Timestamp
-	168, // 30: holdfast.v1.SetStockRequest.orders_until:type_name -> google.protobuf.Timestamp
+	171, // 28: holdfast.v1.SetStockRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 29: holdfast.v1.SetStockRequest.as_of:type_name -> google.protobuf.Timestamp
+	171, // 30: holdfast.v1.SetStockRequest.orders_until:type_name -> google.protobuf.Timestamp
 	16,  // 31: holdfast.v1.SetStockRequest.lots:type_name -> holdfast.v1.NamedLot
-	168, // 32: holdfast.v1.AdjustStockRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 33: holdfast.v1.AdjustStockRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 32: holdfast.v1.AdjustStockRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 33: holdfast.v1.AdjustStockRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	16,  // 34: holdfast.v1.AdjustStockRequest.lots:type_name -> holdfast.v1.NamedLot
-	168, // 35: holdfast.v1.ApproveAdjustmentRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 36: holdfast.v1.RejectAdjustmentRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 37: holdfast.v1.UndoImportRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 38: holdfast.v1.CompleteImportRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 39: holdfast.v1.CompleteImportRequest.as_of:type_name -> google.protobuf.Timestamp
-	168, // 40: holdfast.v1.SetPolicyRequest.requested_at:type_name -> google.protobuf.Timestamp
-	169, // 41: holdfast.v1.SetPolicyRequest.min_shelf_life:type_name -> google.protobuf.Duration
-	169, // 42: holdfast.v1.SetPolicyRequest.shipping_window:type_name -> google.protobuf.Duration
-	168, // 43: holdfast.v1.PutQuotaRequest.starts_at:type_name -> google.protobuf.Timestamp
-	168, // 44: holdfast.v1.PutQuotaRequest.ends_at:type_name -> google.protobuf.Timestamp
-	168, // 45: holdfast.v1.PutQuotaRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 46: holdfast.v1.RemoveQuotaRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 47: holdfast.v1.PutLotRequest.expires_at:type_name -> google.protobuf.Timestamp
-	168, // 48: holdfast.v1.PutLotRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 49: holdfast.v1.BlockLotRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 50: holdfast.v1.UnblockLotRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 51: holdfast.v1.PutPoolRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 52: holdfast.v1.RemovePoolRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 35: holdfast.v1.ApproveAdjustmentRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 36: holdfast.v1.RejectAdjustmentRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 37: holdfast.v1.UndoImportRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 38: holdfast.v1.CompleteImportRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 39: holdfast.v1.CompleteImportRequest.as_of:type_name -> google.protobuf.Timestamp
+	171, // 40: holdfast.v1.SetPolicyRequest.requested_at:type_name -> google.protobuf.Timestamp
+	172, // 41: holdfast.v1.SetPolicyRequest.min_shelf_life:type_name -> google.protobuf.Duration
+	172, // 42: holdfast.v1.SetPolicyRequest.shipping_window:type_name -> google.protobuf.Duration
+	171, // 43: holdfast.v1.PutQuotaRequest.starts_at:type_name -> google.protobuf.Timestamp
+	171, // 44: holdfast.v1.PutQuotaRequest.ends_at:type_name -> google.protobuf.Timestamp
+	171, // 45: holdfast.v1.PutQuotaRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 46: holdfast.v1.RemoveQuotaRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 47: holdfast.v1.PutLotRequest.expires_at:type_name -> google.protobuf.Timestamp
+	171, // 48: holdfast.v1.PutLotRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 49: holdfast.v1.BlockLotRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 50: holdfast.v1.UnblockLotRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 51: holdfast.v1.PutPoolRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 52: holdfast.v1.RemovePoolRequest.requested_at:type_name -> google.protobuf.Timestamp
 	14,  // 53: holdfast.v1.ShipTransferRequest.lines:type_name -> holdfast.v1.Line
-	168, // 54: holdfast.v1.ShipTransferRequest.expected_at:type_name -> google.protobuf.Timestamp
-	168, // 55: holdfast.v1.ShipTransferRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 56: holdfast.v1.ShipTransferRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 54: holdfast.v1.ShipTransferRequest.expected_at:type_name -> google.protobuf.Timestamp
+	171, // 55: holdfast.v1.ShipTransferRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 56: holdfast.v1.ShipTransferRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	1,   // 57: holdfast.v1.ShipTransferRequest.from_condition:type_name -> holdfast.v1.Condition
 	16,  // 58: holdfast.v1.ShipTransferRequest.lots:type_name -> holdfast.v1.NamedLot
 	14,  // 59: holdfast.v1.ReceiveTransferRequest.lines:type_name -> holdfast.v1.Line
 	1,   // 60: holdfast.v1.ReceiveTransferRequest.condition:type_name -> holdfast.v1.Condition
-	168, // 61: holdfast.v1.ReceiveTransferRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 62: holdfast.v1.ReceiveTransferRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 61: holdfast.v1.ReceiveTransferRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 62: holdfast.v1.ReceiveTransferRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	16,  // 63: holdfast.v1.ReceiveTransferRequest.lots:type_name -> holdfast.v1.NamedLot
-	168, // 64: holdfast.v1.CancelTransferRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 65: holdfast.v1.CancelTransferRequest.occurred_at:type_name -> google.protobuf.Timestamp
-	168, // 66: holdfast.v1.PutWarehouseRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 67: holdfast.v1.PutItemRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 64: holdfast.v1.CancelTransferRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 65: holdfast.v1.CancelTransferRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 66: holdfast.v1.PutWarehouseRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 67: holdfast.v1.PutItemRequest.requested_at:type_name -> google.protobuf.Timestamp
 	14,  // 68: holdfast.v1.OpenCountRequest.lines:type_name -> holdfast.v1.Line
-	168, // 69: holdfast.v1.OpenCountRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 69: holdfast.v1.OpenCountRequest.requested_at:type_name -> google.protobuf.Timestamp
 	14,  // 70: holdfast.v1.SubmitCountRequest.lines:type_name -> holdfast.v1.Line
-	168, // 71: holdfast.v1.SubmitCountRequest.counted_at:type_name -> google.protobuf.Timestamp
-	168, // 72: holdfast.v1.SubmitCountRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 71: holdfast.v1.SubmitCountRequest.counted_at:type_name -> google.protobuf.Timestamp
+	171, // 72: holdfast.v1.SubmitCountRequest.requested_at:type_name -> google.protobuf.Timestamp
 	16,  // 73: holdfast.v1.SubmitCountRequest.lots:type_name -> holdfast.v1.NamedLot
 	14,  // 74: holdfast.v1.PostCountRequest.lines:type_name -> holdfast.v1.Line
-	168, // 75: holdfast.v1.PostCountRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 76: holdfast.v1.CancelCountRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 75: holdfast.v1.PostCountRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 76: holdfast.v1.CancelCountRequest.requested_at:type_name -> google.protobuf.Timestamp
 	1,   // 77: holdfast.v1.MarkStockRequest.from_condition:type_name -> holdfast.v1.Condition
 	1,   // 78: holdfast.v1.MarkStockRequest.condition:type_name -> holdfast.v1.Condition
-	168, // 79: holdfast.v1.MarkStockRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 80: holdfast.v1.MarkStockRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 79: holdfast.v1.MarkStockRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 80: holdfast.v1.MarkStockRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	16,  // 81: holdfast.v1.MarkStockRequest.lots:type_name -> holdfast.v1.NamedLot
-	168, // 82: holdfast.v1.RetireSkuRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 82: holdfast.v1.RetireSkuRequest.requested_at:type_name -> google.protobuf.Timestamp
 	14,  // 83: holdfast.v1.TransferRequest.lines:type_name -> holdfast.v1.Line
-	168, // 84: holdfast.v1.TransferRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 85: holdfast.v1.TransferRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 84: holdfast.v1.TransferRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 85: holdfast.v1.TransferRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	1,   // 86: holdfast.v1.TransferRequest.from_condition:type_name -> holdfast.v1.Condition
 	16,  // 87: holdfast.v1.TransferRequest.lots:type_name -> holdfast.v1.NamedLot
-	169, // 88: holdfast.v1.ChangeSettingsRequest.default_ttl:type_name -> google.protobuf.Duration
-	169, // 89: holdfast.v1.ChangeSettingsRequest.longest_ttl:type_name -> google.protobuf.Duration
-	169, // 90: holdfast.v1.ChangeSettingsRequest.longest_hold:type_name -> google.protobuf.Duration
-	169, // 91: holdfast.v1.ChangeSettingsRequest.request_retention:type_name -> google.protobuf.Duration
-	169, // 92: holdfast.v1.ChangeSettingsRequest.order_retention:type_name -> google.protobuf.Duration
-	169, // 93: holdfast.v1.ChangeSettingsRequest.history_retention:type_name -> google.protobuf.Duration
-	168, // 94: holdfast.v1.ChangeSettingsRequest.requested_at:type_name -> google.protobuf.Timestamp
+	172, // 88: holdfast.v1.ChangeSettingsRequest.default_ttl:type_name -> google.protobuf.Duration
+	172, // 89: holdfast.v1.ChangeSettingsRequest.longest_ttl:type_name -> google.protobuf.Duration
+	172, // 90: holdfast.v1.ChangeSettingsRequest.longest_hold:type_name -> google.protobuf.Duration
+	172, // 91: holdfast.v1.ChangeSettingsRequest.request_retention:type_name -> google.protobuf.Duration
+	172, // 92: holdfast.v1.ChangeSettingsRequest.order_retention:type_name -> google.protobuf.Duration
+	172, // 93: holdfast.v1.ChangeSettingsRequest.history_retention:type_name -> google.protobuf.Duration
+	171, // 94: holdfast.v1.ChangeSettingsRequest.requested_at:type_name -> google.protobuf.Timestamp
 	6,   // 95: holdfast.v1.Grant.role:type_name -> holdfast.v1.Grant.Role
 	51,  // 96: holdfast.v1.SetUserRequest.grants:type_name -> holdfast.v1.Grant
 	52,  // 97: holdfast.v1.SetUserRequest.limits:type_name -> holdfast.v1.CallLimit
-	168, // 98: holdfast.v1.SetUserRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 99: holdfast.v1.RemoveUserRequest.requested_at:type_name -> google.protobuf.Timestamp
-	169, // 100: holdfast.v1.AddTokenRequest.ttl:type_name -> google.protobuf.Duration
-	168, // 101: holdfast.v1.AddTokenRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 102: holdfast.v1.RemoveTokenRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 98: holdfast.v1.SetUserRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 99: holdfast.v1.RemoveUserRequest.requested_at:type_name -> google.protobuf.Timestamp
+	172, // 100: holdfast.v1.AddTokenRequest.ttl:type_name -> google.protobuf.Duration
+	171, // 101: holdfast.v1.AddTokenRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 102: holdfast.v1.RemoveTokenRequest.requested_at:type_name -> google.protobuf.Timestamp
 	14,  // 103: holdfast.v1.ReserveRequest.lines:type_name -> holdfast.v1.Line
-	169, // 104: holdfast.v1.ReserveRequest.ttl:type_name -> google.protobuf.Duration
+	172, // 104: holdfast.v1.ReserveRequest.ttl:type_name -> google.protobuf.Duration
 	7,   // 105: holdfast.v1.ReserveRequest.mode:type_name -> holdfast.v1.ReserveRequest.Mode
-	168, // 106: holdfast.v1.ReserveRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 106: holdfast.v1.ReserveRequest.requested_at:type_name -> google.protobuf.Timestamp
 	15,  // 107: holdfast.v1.ReserveRequest.purchase_limits:type_name -> holdfast.v1.PurchaseLimit
 	2,   // 108: holdfast.v1.ReserveRequest.fill:type_name -> holdfast.v1.Fill
 	16,  // 109: holdfast.v1.ReserveRequest.lots:type_name -> holdfast.v1.NamedLot
 	14,  // 110: holdfast.v1.DeductRequest.lines:type_name -> holdfast.v1.Line
-	168, // 111: holdfast.v1.DeductRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 112: holdfast.v1.DeductRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 111: holdfast.v1.DeductRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 112: holdfast.v1.DeductRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	16,  // 113: holdfast.v1.DeductRequest.lots:type_name -> holdfast.v1.NamedLot
 	14,  // 114: holdfast.v1.ReleaseRequest.lines:type_name -> holdfast.v1.Line
-	168, // 115: holdfast.v1.ReleaseRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 116: holdfast.v1.ReleaseRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 115: holdfast.v1.ReleaseRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 116: holdfast.v1.ReleaseRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	14,  // 117: holdfast.v1.DeductNowRequest.lines:type_name -> holdfast.v1.Line
-	168, // 118: holdfast.v1.DeductNowRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 119: holdfast.v1.DeductNowRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 118: holdfast.v1.DeductNowRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 119: holdfast.v1.DeductNowRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	15,  // 120: holdfast.v1.DeductNowRequest.purchase_limits:type_name -> holdfast.v1.PurchaseLimit
 	2,   // 121: holdfast.v1.DeductNowRequest.fill:type_name -> holdfast.v1.Fill
 	16,  // 122: holdfast.v1.DeductNowRequest.lots:type_name -> holdfast.v1.NamedLot
-	168, // 123: holdfast.v1.CancelRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 124: holdfast.v1.CancelRequest.occurred_at:type_name -> google.protobuf.Timestamp
-	169, // 125: holdfast.v1.ExtendRequest.ttl:type_name -> google.protobuf.Duration
-	168, // 126: holdfast.v1.ExtendRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 127: holdfast.v1.ConfirmRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 123: holdfast.v1.CancelRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 124: holdfast.v1.CancelRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	172, // 125: holdfast.v1.ExtendRequest.ttl:type_name -> google.protobuf.Duration
+	171, // 126: holdfast.v1.ExtendRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 127: holdfast.v1.ConfirmRequest.requested_at:type_name -> google.protobuf.Timestamp
 	14,  // 128: holdfast.v1.ReturnOrderRequest.lines:type_name -> holdfast.v1.Line
 	1,   // 129: holdfast.v1.ReturnOrderRequest.condition:type_name -> holdfast.v1.Condition
-	168, // 130: holdfast.v1.ReturnOrderRequest.requested_at:type_name -> google.protobuf.Timestamp
-	168, // 131: holdfast.v1.ReturnOrderRequest.occurred_at:type_name -> google.protobuf.Timestamp
+	171, // 130: holdfast.v1.ReturnOrderRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 131: holdfast.v1.ReturnOrderRequest.occurred_at:type_name -> google.protobuf.Timestamp
 	16,  // 132: holdfast.v1.ReturnOrderRequest.lots:type_name -> holdfast.v1.NamedLot
 	23,  // 133: holdfast.v1.Command.set_stock:type_name -> holdfast.v1.SetStockRequest
 	24,  // 134: holdfast.v1.Command.adjust_stock:type_name -> holdfast.v1.AdjustStockRequest
@@ -21409,392 +21683,402 @@ var file_holdfast_v1_ledger_proto_depIdxs = []int32{
 	34,  // 170: holdfast.v1.Command.block_lot:type_name -> holdfast.v1.BlockLotRequest
 	35,  // 171: holdfast.v1.Command.unblock_lot:type_name -> holdfast.v1.UnblockLotRequest
 	65,  // 172: holdfast.v1.ExecuteRequest.commands:type_name -> holdfast.v1.Command
-	168, // 173: holdfast.v1.ExecuteRequest.requested_at:type_name -> google.protobuf.Timestamp
+	171, // 173: holdfast.v1.ExecuteRequest.requested_at:type_name -> google.protobuf.Timestamp
 	22,  // 174: holdfast.v1.ExecuteResponse.results:type_name -> holdfast.v1.CommandResult
 	3,   // 175: holdfast.v1.GetStockRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 176: holdfast.v1.GetStockRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 176: holdfast.v1.GetStockRequest.max_age:type_name -> google.protobuf.Duration
 	0,   // 177: holdfast.v1.GetStockResponse.verdict:type_name -> holdfast.v1.Verdict
 	18,  // 178: holdfast.v1.GetStockResponse.stock:type_name -> holdfast.v1.Stock
-	169, // 179: holdfast.v1.GetStockResponse.age:type_name -> google.protobuf.Duration
+	172, // 179: holdfast.v1.GetStockResponse.age:type_name -> google.protobuf.Duration
 	70,  // 180: holdfast.v1.BatchGetStockRequest.keys:type_name -> holdfast.v1.StockKey
 	3,   // 181: holdfast.v1.BatchGetStockRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 182: holdfast.v1.BatchGetStockRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 182: holdfast.v1.BatchGetStockRequest.max_age:type_name -> google.protobuf.Duration
 	69,  // 183: holdfast.v1.BatchGetStockResponse.stocks:type_name -> holdfast.v1.GetStockResponse
-	169, // 184: holdfast.v1.BatchGetStockResponse.age:type_name -> google.protobuf.Duration
-	168, // 185: holdfast.v1.SumStockRequest.promise_by:type_name -> google.protobuf.Timestamp
+	172, // 184: holdfast.v1.BatchGetStockResponse.age:type_name -> google.protobuf.Duration
+	171, // 185: holdfast.v1.SumStockRequest.promise_by:type_name -> google.protobuf.Timestamp
 	3,   // 186: holdfast.v1.SumStockRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 187: holdfast.v1.SumStockRequest.max_age:type_name -> google.protobuf.Duration
-	168, // 188: holdfast.v1.Arrival.expected_at:type_name -> google.protobuf.Timestamp
+	172, // 187: holdfast.v1.SumStockRequest.max_age:type_name -> google.protobuf.Duration
+	171, // 188: holdfast.v1.Arrival.expected_at:type_name -> google.protobuf.Timestamp
 	18,  // 189: holdfast.v1.StockPlace.stock:type_name -> holdfast.v1.Stock
 	74,  // 190: holdfast.v1.StockPlace.arrivals:type_name -> holdfast.v1.Arrival
 	0,   // 191: holdfast.v1.StockSum.verdict:type_name -> holdfast.v1.Verdict
 	75,  // 192: holdfast.v1.StockSum.places:type_name -> holdfast.v1.StockPlace
 	76,  // 193: holdfast.v1.SumStockResponse.sums:type_name -> holdfast.v1.StockSum
-	169, // 194: holdfast.v1.SumStockResponse.age:type_name -> google.protobuf.Duration
+	172, // 194: holdfast.v1.SumStockResponse.age:type_name -> google.protobuf.Duration
 	3,   // 195: holdfast.v1.GetAvailabilityRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 196: holdfast.v1.GetAvailabilityRequest.max_age:type_name -> google.protobuf.Duration
-	169, // 197: holdfast.v1.GetAvailabilityResponse.age:type_name -> google.protobuf.Duration
+	172, // 196: holdfast.v1.GetAvailabilityRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 197: holdfast.v1.GetAvailabilityResponse.age:type_name -> google.protobuf.Duration
 	14,  // 198: holdfast.v1.CheckStockRequest.lines:type_name -> holdfast.v1.Line
 	3,   // 199: holdfast.v1.CheckStockRequest.consistency:type_name -> holdfast.v1.Consistency
 	15,  // 200: holdfast.v1.CheckStockRequest.purchase_limits:type_name -> holdfast.v1.PurchaseLimit
-	169, // 201: holdfast.v1.CheckStockRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 201: holdfast.v1.CheckStockRequest.max_age:type_name -> google.protobuf.Duration
 	21,  // 202: holdfast.v1.CheckStockResponse.failed_lines:type_name -> holdfast.v1.FailedLine
 	14,  // 203: holdfast.v1.CheckStockResponse.placed_lines:type_name -> holdfast.v1.Line
 	81,  // 204: holdfast.v1.CheckStockResponse.shortages:type_name -> holdfast.v1.Shortage
-	169, // 205: holdfast.v1.CheckStockResponse.age:type_name -> google.protobuf.Duration
+	172, // 205: holdfast.v1.CheckStockResponse.age:type_name -> google.protobuf.Duration
 	3,   // 206: holdfast.v1.ListStockRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 207: holdfast.v1.ListStockRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 207: holdfast.v1.ListStockRequest.max_age:type_name -> google.protobuf.Duration
 	18,  // 208: holdfast.v1.ListStockResponse.stocks:type_name -> holdfast.v1.Stock
-	169, // 209: holdfast.v1.ListStockResponse.age:type_name -> google.protobuf.Duration
-	168, // 210: holdfast.v1.WaitingAdjustment.asked_at:type_name -> google.protobuf.Timestamp
-	168, // 211: holdfast.v1.WaitingAdjustment.ends_at:type_name -> google.protobuf.Timestamp
+	172, // 209: holdfast.v1.ListStockResponse.age:type_name -> google.protobuf.Duration
+	171, // 210: holdfast.v1.WaitingAdjustment.asked_at:type_name -> google.protobuf.Timestamp
+	171, // 211: holdfast.v1.WaitingAdjustment.ends_at:type_name -> google.protobuf.Timestamp
 	17,  // 212: holdfast.v1.WaitingAdjustment.lots:type_name -> holdfast.v1.LotUnits
 	3,   // 213: holdfast.v1.ListWaitingAdjustmentsRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 214: holdfast.v1.ListWaitingAdjustmentsRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 214: holdfast.v1.ListWaitingAdjustmentsRequest.max_age:type_name -> google.protobuf.Duration
 	85,  // 215: holdfast.v1.ListWaitingAdjustmentsResponse.adjustments:type_name -> holdfast.v1.WaitingAdjustment
-	169, // 216: holdfast.v1.ListWaitingAdjustmentsResponse.age:type_name -> google.protobuf.Duration
-	168, // 217: holdfast.v1.Item.updated_at:type_name -> google.protobuf.Timestamp
+	172, // 216: holdfast.v1.ListWaitingAdjustmentsResponse.age:type_name -> google.protobuf.Duration
+	171, // 217: holdfast.v1.Item.updated_at:type_name -> google.protobuf.Timestamp
 	3,   // 218: holdfast.v1.GetItemRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 219: holdfast.v1.GetItemRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 219: holdfast.v1.GetItemRequest.max_age:type_name -> google.protobuf.Duration
 	0,   // 220: holdfast.v1.GetItemResponse.verdict:type_name -> holdfast.v1.Verdict
 	88,  // 221: holdfast.v1.GetItemResponse.item:type_name -> holdfast.v1.Item
-	169, // 222: holdfast.v1.GetItemResponse.age:type_name -> google.protobuf.Duration
+	172, // 222: holdfast.v1.GetItemResponse.age:type_name -> google.protobuf.Duration
 	3,   // 223: holdfast.v1.BatchGetItemsRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 224: holdfast.v1.BatchGetItemsRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 224: holdfast.v1.BatchGetItemsRequest.max_age:type_name -> google.protobuf.Duration
 	88,  // 225: holdfast.v1.BatchGetItemsResponse.items:type_name -> holdfast.v1.Item
-	169, // 226: holdfast.v1.BatchGetItemsResponse.age:type_name -> google.protobuf.Duration
+	172, // 226: holdfast.v1.BatchGetItemsResponse.age:type_name -> google.protobuf.Duration
 	3,   // 227: holdfast.v1.SearchItemsRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 228: holdfast.v1.SearchItemsRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 228: holdfast.v1.SearchItemsRequest.max_age:type_name -> google.protobuf.Duration
 	88,  // 229: holdfast.v1.SearchItemsResponse.items:type_name -> holdfast.v1.Item
-	169, // 230: holdfast.v1.SearchItemsResponse.age:type_name -> google.protobuf.Duration
-	168, // 231: holdfast.v1.Warehouse.created_at:type_name -> google.protobuf.Timestamp
-	168, // 232: holdfast.v1.Warehouse.updated_at:type_name -> google.protobuf.Timestamp
-	3,   // 233: holdfast.v1.GetWarehouseRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 234: holdfast.v1.GetWarehouseRequest.max_age:type_name -> google.protobuf.Duration
-	0,   // 235: holdfast.v1.GetWarehouseResponse.verdict:type_name -> holdfast.v1.Verdict
-	95,  // 236: holdfast.v1.GetWarehouseResponse.warehouse:type_name -> holdfast.v1.Warehouse
-	169, // 237: holdfast.v1.GetWarehouseResponse.age:type_name -> google.protobuf.Duration
-	3,   // 238: holdfast.v1.ListWarehousesRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 239: holdfast.v1.ListWarehousesRequest.max_age:type_name -> google.protobuf.Duration
-	95,  // 240: holdfast.v1.ListWarehousesResponse.warehouses:type_name -> holdfast.v1.Warehouse
-	169, // 241: holdfast.v1.ListWarehousesResponse.age:type_name -> google.protobuf.Duration
-	168, // 242: holdfast.v1.Quota.starts_at:type_name -> google.protobuf.Timestamp
-	168, // 243: holdfast.v1.Quota.ends_at:type_name -> google.protobuf.Timestamp
-	3,   // 244: holdfast.v1.ListQuotasRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 245: holdfast.v1.ListQuotasRequest.max_age:type_name -> google.protobuf.Duration
-	100, // 246: holdfast.v1.ListQuotasResponse.quotas:type_name -> holdfast.v1.Quota
-	169, // 247: holdfast.v1.ListQuotasResponse.age:type_name -> google.protobuf.Duration
-	168, // 248: holdfast.v1.Lot.expires_at:type_name -> google.protobuf.Timestamp
-	168, // 249: holdfast.v1.Lot.recalled_at:type_name -> google.protobuf.Timestamp
-	3,   // 250: holdfast.v1.ListLotsRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 251: holdfast.v1.ListLotsRequest.max_age:type_name -> google.protobuf.Duration
-	103, // 252: holdfast.v1.ListLotsResponse.lots:type_name -> holdfast.v1.Lot
-	169, // 253: holdfast.v1.ListLotsResponse.age:type_name -> google.protobuf.Duration
-	168, // 254: holdfast.v1.LotStock.expires_at:type_name -> google.protobuf.Timestamp
-	8,   // 255: holdfast.v1.LotStock.state:type_name -> holdfast.v1.LotStock.State
-	168, // 256: holdfast.v1.LotStock.ships_until:type_name -> google.protobuf.Timestamp
-	3,   // 257: holdfast.v1.ListLotStockRequest.consistency:type_name -> holdfast.v1.Consistency
-	168, // 258: holdfast.v1.ListLotStockRequest.expires_before:type_name -> google.protobuf.Timestamp
-	169, // 259: holdfast.v1.ListLotStockRequest.max_age:type_name -> google.protobuf.Duration
-	106, // 260: holdfast.v1.ListLotStockResponse.rows:type_name -> holdfast.v1.LotStock
-	169, // 261: holdfast.v1.ListLotStockResponse.age:type_name -> google.protobuf.Duration
-	3,   // 262: holdfast.v1.TraceLotRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 263: holdfast.v1.TraceLotRequest.max_age:type_name -> google.protobuf.Duration
-	0,   // 264: holdfast.v1.TraceLotResponse.verdict:type_name -> holdfast.v1.Verdict
-	145, // 265: holdfast.v1.TraceLotResponse.rows:type_name -> holdfast.v1.HistoryRow
-	168, // 266: holdfast.v1.TraceLotResponse.incomplete_until:type_name -> google.protobuf.Timestamp
-	169, // 267: holdfast.v1.TraceLotResponse.age:type_name -> google.protobuf.Duration
-	9,   // 268: holdfast.v1.UnverifiedStock.reason:type_name -> holdfast.v1.UnverifiedStock.Reason
-	168, // 269: holdfast.v1.UnverifiedStock.counted_at:type_name -> google.protobuf.Timestamp
-	3,   // 270: holdfast.v1.ListUnverifiedStockRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 271: holdfast.v1.ListUnverifiedStockRequest.max_age:type_name -> google.protobuf.Duration
-	111, // 272: holdfast.v1.ListUnverifiedStockResponse.rows:type_name -> holdfast.v1.UnverifiedStock
-	169, // 273: holdfast.v1.ListUnverifiedStockResponse.age:type_name -> google.protobuf.Duration
-	3,   // 274: holdfast.v1.ListPoolsRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 275: holdfast.v1.ListPoolsRequest.max_age:type_name -> google.protobuf.Duration
-	114, // 276: holdfast.v1.ListPoolsResponse.pools:type_name -> holdfast.v1.Pool
-	169, // 277: holdfast.v1.ListPoolsResponse.age:type_name -> google.protobuf.Duration
-	17,  // 278: holdfast.v1.TransferProgress.lots:type_name -> holdfast.v1.LotUnits
-	168, // 279: holdfast.v1.TransferOnItsWay.created_at:type_name -> google.protobuf.Timestamp
-	168, // 280: holdfast.v1.TransferOnItsWay.expected_at:type_name -> google.protobuf.Timestamp
-	14,  // 281: holdfast.v1.TransferOnItsWay.lines:type_name -> holdfast.v1.Line
-	168, // 282: holdfast.v1.TransferOnItsWay.closed_at:type_name -> google.protobuf.Timestamp
-	117, // 283: holdfast.v1.TransferOnItsWay.total:type_name -> holdfast.v1.TransferProgress
-	117, // 284: holdfast.v1.TransferOnItsWay.progress:type_name -> holdfast.v1.TransferProgress
-	1,   // 285: holdfast.v1.TransferOnItsWay.condition:type_name -> holdfast.v1.Condition
-	3,   // 286: holdfast.v1.GetTransferRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 287: holdfast.v1.GetTransferRequest.max_age:type_name -> google.protobuf.Duration
-	0,   // 288: holdfast.v1.GetTransferResponse.verdict:type_name -> holdfast.v1.Verdict
-	118, // 289: holdfast.v1.GetTransferResponse.transfer:type_name -> holdfast.v1.TransferOnItsWay
-	169, // 290: holdfast.v1.GetTransferResponse.age:type_name -> google.protobuf.Duration
-	3,   // 291: holdfast.v1.ListTransfersRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 292: holdfast.v1.ListTransfersRequest.max_age:type_name -> google.protobuf.Duration
-	118, // 293: holdfast.v1.ListTransfersResponse.transfers:type_name -> holdfast.v1.TransferOnItsWay
-	169, // 294: holdfast.v1.ListTransfersResponse.age:type_name -> google.protobuf.Duration
-	168, // 295: holdfast.v1.CountLineStatus.counted_at:type_name -> google.protobuf.Timestamp
-	10,  // 296: holdfast.v1.Count.state:type_name -> holdfast.v1.Count.State
-	168, // 297: holdfast.v1.Count.opened_at:type_name -> google.protobuf.Timestamp
-	168, // 298: holdfast.v1.Count.closed_at:type_name -> google.protobuf.Timestamp
-	123, // 299: holdfast.v1.Count.totals:type_name -> holdfast.v1.CountTotals
-	124, // 300: holdfast.v1.Count.lines:type_name -> holdfast.v1.CountLineStatus
-	168, // 301: holdfast.v1.CountedLine.counted_at:type_name -> google.protobuf.Timestamp
-	17,  // 302: holdfast.v1.CountedLine.lots:type_name -> holdfast.v1.LotUnits
-	17,  // 303: holdfast.v1.CountedLine.lot_differences:type_name -> holdfast.v1.LotUnits
-	3,   // 304: holdfast.v1.GetCountRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 305: holdfast.v1.GetCountRequest.max_age:type_name -> google.protobuf.Duration
-	0,   // 306: holdfast.v1.GetCountResponse.verdict:type_name -> holdfast.v1.Verdict
-	125, // 307: holdfast.v1.GetCountResponse.count:type_name -> holdfast.v1.Count
-	169, // 308: holdfast.v1.GetCountResponse.age:type_name -> google.protobuf.Duration
-	3,   // 309: holdfast.v1.ListCountsRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 310: holdfast.v1.ListCountsRequest.max_age:type_name -> google.protobuf.Duration
-	125, // 311: holdfast.v1.ListCountsResponse.counts:type_name -> holdfast.v1.Count
-	169, // 312: holdfast.v1.ListCountsResponse.age:type_name -> google.protobuf.Duration
-	3,   // 313: holdfast.v1.ListCountLinesRequest.consistency:type_name -> holdfast.v1.Consistency
-	11,  // 314: holdfast.v1.ListCountLinesRequest.which:type_name -> holdfast.v1.ListCountLinesRequest.Which
-	169, // 315: holdfast.v1.ListCountLinesRequest.max_age:type_name -> google.protobuf.Duration
-	0,   // 316: holdfast.v1.ListCountLinesResponse.verdict:type_name -> holdfast.v1.Verdict
-	126, // 317: holdfast.v1.ListCountLinesResponse.lines:type_name -> holdfast.v1.CountedLine
-	169, // 318: holdfast.v1.ListCountLinesResponse.age:type_name -> google.protobuf.Duration
-	12,  // 319: holdfast.v1.Setting.kind:type_name -> holdfast.v1.Setting.Kind
-	3,   // 320: holdfast.v1.GetSettingsRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 321: holdfast.v1.GetSettingsRequest.max_age:type_name -> google.protobuf.Duration
-	133, // 322: holdfast.v1.GetSettingsResponse.settings:type_name -> holdfast.v1.Setting
-	168, // 323: holdfast.v1.GetSettingsResponse.changed_at:type_name -> google.protobuf.Timestamp
-	169, // 324: holdfast.v1.GetSettingsResponse.age:type_name -> google.protobuf.Duration
-	51,  // 325: holdfast.v1.User.grants:type_name -> holdfast.v1.Grant
-	167, // 326: holdfast.v1.User.tokens:type_name -> holdfast.v1.User.Token
-	168, // 327: holdfast.v1.User.created_at:type_name -> google.protobuf.Timestamp
-	168, // 328: holdfast.v1.User.updated_at:type_name -> google.protobuf.Timestamp
-	52,  // 329: holdfast.v1.User.limits:type_name -> holdfast.v1.CallLimit
-	51,  // 330: holdfast.v1.IdentifyResponse.grants:type_name -> holdfast.v1.Grant
-	3,   // 331: holdfast.v1.ListUsersRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 332: holdfast.v1.ListUsersRequest.max_age:type_name -> google.protobuf.Duration
-	136, // 333: holdfast.v1.ListUsersResponse.users:type_name -> holdfast.v1.User
-	169, // 334: holdfast.v1.ListUsersResponse.age:type_name -> google.protobuf.Duration
-	3,   // 335: holdfast.v1.GetOrderRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 336: holdfast.v1.GetOrderRequest.max_age:type_name -> google.protobuf.Duration
-	0,   // 337: holdfast.v1.GetOrderResponse.verdict:type_name -> holdfast.v1.Verdict
-	20,  // 338: holdfast.v1.GetOrderResponse.order:type_name -> holdfast.v1.Order
-	169, // 339: holdfast.v1.GetOrderResponse.age:type_name -> google.protobuf.Duration
-	3,   // 340: holdfast.v1.ListOrdersRequest.consistency:type_name -> holdfast.v1.Consistency
-	5,   // 341: holdfast.v1.ListOrdersRequest.state:type_name -> holdfast.v1.Order.State
-	168, // 342: holdfast.v1.ListOrdersRequest.expires_before:type_name -> google.protobuf.Timestamp
-	169, // 343: holdfast.v1.ListOrdersRequest.max_age:type_name -> google.protobuf.Duration
-	20,  // 344: holdfast.v1.ListOrdersResponse.orders:type_name -> holdfast.v1.Order
-	169, // 345: holdfast.v1.ListOrdersResponse.age:type_name -> google.protobuf.Duration
-	13,  // 346: holdfast.v1.HistoryRow.op:type_name -> holdfast.v1.HistoryRow.Op
-	168, // 347: holdfast.v1.HistoryRow.time:type_name -> google.protobuf.Timestamp
-	168, // 348: holdfast.v1.HistoryRow.occurred_at:type_name -> google.protobuf.Timestamp
-	17,  // 349: holdfast.v1.HistoryRow.lots:type_name -> holdfast.v1.LotUnits
-	3,   // 350: holdfast.v1.ListHistoryRequest.consistency:type_name -> holdfast.v1.Consistency
-	168, // 351: holdfast.v1.ListHistoryRequest.since:type_name -> google.protobuf.Timestamp
-	168, // 352: holdfast.v1.ListHistoryRequest.until:type_name -> google.protobuf.Timestamp
-	169, // 353: holdfast.v1.ListHistoryRequest.max_age:type_name -> google.protobuf.Duration
-	0,   // 354: holdfast.v1.ListHistoryResponse.verdict:type_name -> holdfast.v1.Verdict
-	145, // 355: holdfast.v1.ListHistoryResponse.rows:type_name -> holdfast.v1.HistoryRow
-	168, // 356: holdfast.v1.ListHistoryResponse.incomplete_until:type_name -> google.protobuf.Timestamp
-	169, // 357: holdfast.v1.ListHistoryResponse.age:type_name -> google.protobuf.Duration
-	3,   // 358: holdfast.v1.SumHistoryRequest.consistency:type_name -> holdfast.v1.Consistency
-	168, // 359: holdfast.v1.SumHistoryRequest.since:type_name -> google.protobuf.Timestamp
-	168, // 360: holdfast.v1.SumHistoryRequest.until:type_name -> google.protobuf.Timestamp
-	169, // 361: holdfast.v1.SumHistoryRequest.max_age:type_name -> google.protobuf.Duration
-	13,  // 362: holdfast.v1.KindSum.op:type_name -> holdfast.v1.HistoryRow.Op
-	149, // 363: holdfast.v1.StockMovements.kinds:type_name -> holdfast.v1.KindSum
-	0,   // 364: holdfast.v1.SumHistoryResponse.verdict:type_name -> holdfast.v1.Verdict
-	150, // 365: holdfast.v1.SumHistoryResponse.stocks:type_name -> holdfast.v1.StockMovements
-	168, // 366: holdfast.v1.SumHistoryResponse.incomplete_until:type_name -> google.protobuf.Timestamp
-	169, // 367: holdfast.v1.SumHistoryResponse.age:type_name -> google.protobuf.Duration
-	168, // 368: holdfast.v1.ListPastStockRequest.at:type_name -> google.protobuf.Timestamp
-	70,  // 369: holdfast.v1.ListPastStockRequest.keys:type_name -> holdfast.v1.StockKey
-	3,   // 370: holdfast.v1.ListPastStockRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 371: holdfast.v1.ListPastStockRequest.max_age:type_name -> google.protobuf.Duration
-	0,   // 372: holdfast.v1.PastStock.verdict:type_name -> holdfast.v1.Verdict
-	168, // 373: holdfast.v1.PastStock.created_at:type_name -> google.protobuf.Timestamp
-	153, // 374: holdfast.v1.ListPastStockResponse.stocks:type_name -> holdfast.v1.PastStock
-	169, // 375: holdfast.v1.ListPastStockResponse.age:type_name -> google.protobuf.Duration
-	4,   // 376: holdfast.v1.GetReportRequest.kind:type_name -> holdfast.v1.ReportKind
-	168, // 377: holdfast.v1.GetReportRequest.since:type_name -> google.protobuf.Timestamp
-	168, // 378: holdfast.v1.GetReportRequest.until:type_name -> google.protobuf.Timestamp
-	3,   // 379: holdfast.v1.GetReportRequest.consistency:type_name -> holdfast.v1.Consistency
-	169, // 380: holdfast.v1.GetReportRequest.lead_time:type_name -> google.protobuf.Duration
-	169, // 381: holdfast.v1.GetReportRequest.max_age:type_name -> google.protobuf.Duration
-	169, // 382: holdfast.v1.GetReportRequest.cut_off:type_name -> google.protobuf.Duration
-	156, // 383: holdfast.v1.MovementSummary.reasons:type_name -> holdfast.v1.ReasonUnits
-	158, // 384: holdfast.v1.ReportRow.reorder:type_name -> holdfast.v1.ReorderAdvice
-	159, // 385: holdfast.v1.ReportRow.accuracy:type_name -> holdfast.v1.CountAccuracy
-	157, // 386: holdfast.v1.ReportRow.movements:type_name -> holdfast.v1.MovementSummary
-	168, // 387: holdfast.v1.ReportDay.since:type_name -> google.protobuf.Timestamp
-	160, // 388: holdfast.v1.GetReportResponse.rows:type_name -> holdfast.v1.ReportRow
-	168, // 389: holdfast.v1.GetReportResponse.incomplete_until:type_name -> google.protobuf.Timestamp
-	168, // 390: holdfast.v1.GetReportResponse.since:type_name -> google.protobuf.Timestamp
-	168, // 391: holdfast.v1.GetReportResponse.until:type_name -> google.protobuf.Timestamp
-	160, // 392: holdfast.v1.GetReportResponse.totals:type_name -> holdfast.v1.ReportRow
-	161, // 393: holdfast.v1.GetReportResponse.days:type_name -> holdfast.v1.ReportDay
-	169, // 394: holdfast.v1.GetReportResponse.age:type_name -> google.protobuf.Duration
-	162, // 395: holdfast.v1.GetReportResponse.classes:type_name -> holdfast.v1.ReportClass
-	160, // 396: holdfast.v1.GetReportResponse.low_stock:type_name -> holdfast.v1.ReportRow
-	160, // 397: holdfast.v1.GetReportResponse.warehouse_totals:type_name -> holdfast.v1.ReportRow
-	168, // 398: holdfast.v1.GetReportResponse.final_at:type_name -> google.protobuf.Timestamp
-	13,  // 399: holdfast.v1.WatchRequest.ops:type_name -> holdfast.v1.HistoryRow.Op
-	169, // 400: holdfast.v1.WatchRequest.expiring_ahead:type_name -> google.protobuf.Duration
-	168, // 401: holdfast.v1.WarehouseChange.time:type_name -> google.protobuf.Timestamp
-	145, // 402: holdfast.v1.WatchEvent.change:type_name -> holdfast.v1.HistoryRow
-	20,  // 403: holdfast.v1.WatchEvent.expiring:type_name -> holdfast.v1.Order
-	169, // 404: holdfast.v1.WatchEvent.age:type_name -> google.protobuf.Duration
-	165, // 405: holdfast.v1.WatchEvent.warehouse_change:type_name -> holdfast.v1.WarehouseChange
-	168, // 406: holdfast.v1.User.Token.added_at:type_name -> google.protobuf.Timestamp
-	168, // 407: holdfast.v1.User.Token.expires_at:type_name -> google.protobuf.Timestamp
-	23,  // 408: holdfast.v1.Ledger.SetStock:input_type -> holdfast.v1.SetStockRequest
-	24,  // 409: holdfast.v1.Ledger.AdjustStock:input_type -> holdfast.v1.AdjustStockRequest
-	25,  // 410: holdfast.v1.Ledger.ApproveAdjustment:input_type -> holdfast.v1.ApproveAdjustmentRequest
-	26,  // 411: holdfast.v1.Ledger.RejectAdjustment:input_type -> holdfast.v1.RejectAdjustmentRequest
-	27,  // 412: holdfast.v1.Ledger.UndoImport:input_type -> holdfast.v1.UndoImportRequest
-	28,  // 413: holdfast.v1.Ledger.CompleteImport:input_type -> holdfast.v1.CompleteImportRequest
-	30,  // 414: holdfast.v1.Ledger.SetPolicy:input_type -> holdfast.v1.SetPolicyRequest
-	48,  // 415: holdfast.v1.Ledger.RetireSku:input_type -> holdfast.v1.RetireSkuRequest
-	42,  // 416: holdfast.v1.Ledger.PutItem:input_type -> holdfast.v1.PutItemRequest
-	47,  // 417: holdfast.v1.Ledger.MarkStock:input_type -> holdfast.v1.MarkStockRequest
-	31,  // 418: holdfast.v1.Ledger.PutQuota:input_type -> holdfast.v1.PutQuotaRequest
-	32,  // 419: holdfast.v1.Ledger.RemoveQuota:input_type -> holdfast.v1.RemoveQuotaRequest
-	33,  // 420: holdfast.v1.Ledger.PutLot:input_type -> holdfast.v1.PutLotRequest
-	34,  // 421: holdfast.v1.Ledger.BlockLot:input_type -> holdfast.v1.BlockLotRequest
-	35,  // 422: holdfast.v1.Ledger.UnblockLot:input_type -> holdfast.v1.UnblockLotRequest
-	36,  // 423: holdfast.v1.Ledger.PutPool:input_type -> holdfast.v1.PutPoolRequest
-	37,  // 424: holdfast.v1.Ledger.RemovePool:input_type -> holdfast.v1.RemovePoolRequest
-	41,  // 425: holdfast.v1.Ledger.PutWarehouse:input_type -> holdfast.v1.PutWarehouseRequest
-	49,  // 426: holdfast.v1.Ledger.Transfer:input_type -> holdfast.v1.TransferRequest
-	38,  // 427: holdfast.v1.Ledger.ShipTransfer:input_type -> holdfast.v1.ShipTransferRequest
-	39,  // 428: holdfast.v1.Ledger.ReceiveTransfer:input_type -> holdfast.v1.ReceiveTransferRequest
-	40,  // 429: holdfast.v1.Ledger.CancelTransfer:input_type -> holdfast.v1.CancelTransferRequest
-	43,  // 430: holdfast.v1.Ledger.OpenCount:input_type -> holdfast.v1.OpenCountRequest
-	44,  // 431: holdfast.v1.Ledger.SubmitCount:input_type -> holdfast.v1.SubmitCountRequest
-	45,  // 432: holdfast.v1.Ledger.PostCount:input_type -> holdfast.v1.PostCountRequest
-	46,  // 433: holdfast.v1.Ledger.CancelCount:input_type -> holdfast.v1.CancelCountRequest
-	50,  // 434: holdfast.v1.Ledger.ChangeSettings:input_type -> holdfast.v1.ChangeSettingsRequest
-	53,  // 435: holdfast.v1.Ledger.SetUser:input_type -> holdfast.v1.SetUserRequest
-	54,  // 436: holdfast.v1.Ledger.RemoveUser:input_type -> holdfast.v1.RemoveUserRequest
-	55,  // 437: holdfast.v1.Ledger.AddToken:input_type -> holdfast.v1.AddTokenRequest
-	56,  // 438: holdfast.v1.Ledger.RemoveToken:input_type -> holdfast.v1.RemoveTokenRequest
-	57,  // 439: holdfast.v1.Ledger.Reserve:input_type -> holdfast.v1.ReserveRequest
-	63,  // 440: holdfast.v1.Ledger.Confirm:input_type -> holdfast.v1.ConfirmRequest
-	58,  // 441: holdfast.v1.Ledger.Deduct:input_type -> holdfast.v1.DeductRequest
-	59,  // 442: holdfast.v1.Ledger.Release:input_type -> holdfast.v1.ReleaseRequest
-	60,  // 443: holdfast.v1.Ledger.DeductNow:input_type -> holdfast.v1.DeductNowRequest
-	61,  // 444: holdfast.v1.Ledger.Cancel:input_type -> holdfast.v1.CancelRequest
-	62,  // 445: holdfast.v1.Ledger.Extend:input_type -> holdfast.v1.ExtendRequest
-	64,  // 446: holdfast.v1.Ledger.ReturnOrder:input_type -> holdfast.v1.ReturnOrderRequest
-	66,  // 447: holdfast.v1.Ledger.Execute:input_type -> holdfast.v1.ExecuteRequest
-	68,  // 448: holdfast.v1.Ledger.GetStock:input_type -> holdfast.v1.GetStockRequest
-	71,  // 449: holdfast.v1.Ledger.BatchGetStock:input_type -> holdfast.v1.BatchGetStockRequest
-	73,  // 450: holdfast.v1.Ledger.SumStock:input_type -> holdfast.v1.SumStockRequest
-	78,  // 451: holdfast.v1.Ledger.GetAvailability:input_type -> holdfast.v1.GetAvailabilityRequest
-	80,  // 452: holdfast.v1.Ledger.CheckStock:input_type -> holdfast.v1.CheckStockRequest
-	83,  // 453: holdfast.v1.Ledger.ListStock:input_type -> holdfast.v1.ListStockRequest
-	86,  // 454: holdfast.v1.Ledger.ListWaitingAdjustments:input_type -> holdfast.v1.ListWaitingAdjustmentsRequest
-	89,  // 455: holdfast.v1.Ledger.GetItem:input_type -> holdfast.v1.GetItemRequest
-	91,  // 456: holdfast.v1.Ledger.BatchGetItems:input_type -> holdfast.v1.BatchGetItemsRequest
-	93,  // 457: holdfast.v1.Ledger.SearchItems:input_type -> holdfast.v1.SearchItemsRequest
-	96,  // 458: holdfast.v1.Ledger.GetWarehouse:input_type -> holdfast.v1.GetWarehouseRequest
-	98,  // 459: holdfast.v1.Ledger.ListWarehouses:input_type -> holdfast.v1.ListWarehousesRequest
-	101, // 460: holdfast.v1.Ledger.ListQuotas:input_type -> holdfast.v1.ListQuotasRequest
-	104, // 461: holdfast.v1.Ledger.ListLots:input_type -> holdfast.v1.ListLotsRequest
-	107, // 462: holdfast.v1.Ledger.ListLotStock:input_type -> holdfast.v1.ListLotStockRequest
-	109, // 463: holdfast.v1.Ledger.TraceLot:input_type -> holdfast.v1.TraceLotRequest
-	112, // 464: holdfast.v1.Ledger.ListUnverifiedStock:input_type -> holdfast.v1.ListUnverifiedStockRequest
-	115, // 465: holdfast.v1.Ledger.ListPools:input_type -> holdfast.v1.ListPoolsRequest
-	119, // 466: holdfast.v1.Ledger.GetTransfer:input_type -> holdfast.v1.GetTransferRequest
-	121, // 467: holdfast.v1.Ledger.ListTransfers:input_type -> holdfast.v1.ListTransfersRequest
-	127, // 468: holdfast.v1.Ledger.GetCount:input_type -> holdfast.v1.GetCountRequest
-	129, // 469: holdfast.v1.Ledger.ListCounts:input_type -> holdfast.v1.ListCountsRequest
-	131, // 470: holdfast.v1.Ledger.ListCountLines:input_type -> holdfast.v1.ListCountLinesRequest
-	141, // 471: holdfast.v1.Ledger.GetOrder:input_type -> holdfast.v1.GetOrderRequest
-	143, // 472: holdfast.v1.Ledger.ListOrders:input_type -> holdfast.v1.ListOrdersRequest
-	134, // 473: holdfast.v1.Ledger.GetSettings:input_type -> holdfast.v1.GetSettingsRequest
-	137, // 474: holdfast.v1.Ledger.Identify:input_type -> holdfast.v1.IdentifyRequest
-	139, // 475: holdfast.v1.Ledger.ListUsers:input_type -> holdfast.v1.ListUsersRequest
-	146, // 476: holdfast.v1.Ledger.ListHistory:input_type -> holdfast.v1.ListHistoryRequest
-	148, // 477: holdfast.v1.Ledger.SumHistory:input_type -> holdfast.v1.SumHistoryRequest
-	152, // 478: holdfast.v1.Ledger.ListPastStock:input_type -> holdfast.v1.ListPastStockRequest
-	155, // 479: holdfast.v1.Ledger.GetReport:input_type -> holdfast.v1.GetReportRequest
-	164, // 480: holdfast.v1.Ledger.Watch:input_type -> holdfast.v1.WatchRequest
-	22,  // 481: holdfast.v1.Ledger.SetStock:output_type -> holdfast.v1.CommandResult
-	22,  // 482: holdfast.v1.Ledger.AdjustStock:output_type -> holdfast.v1.CommandResult
-	22,  // 483: holdfast.v1.Ledger.ApproveAdjustment:output_type -> holdfast.v1.CommandResult
-	22,  // 484: holdfast.v1.Ledger.RejectAdjustment:output_type -> holdfast.v1.CommandResult
-	22,  // 485: holdfast.v1.Ledger.UndoImport:output_type -> holdfast.v1.CommandResult
-	22,  // 486: holdfast.v1.Ledger.CompleteImport:output_type -> holdfast.v1.CommandResult
-	22,  // 487: holdfast.v1.Ledger.SetPolicy:output_type -> holdfast.v1.CommandResult
-	22,  // 488: holdfast.v1.Ledger.RetireSku:output_type -> holdfast.v1.CommandResult
-	22,  // 489: holdfast.v1.Ledger.PutItem:output_type -> holdfast.v1.CommandResult
-	22,  // 490: holdfast.v1.Ledger.MarkStock:output_type -> holdfast.v1.CommandResult
-	22,  // 491: holdfast.v1.Ledger.PutQuota:output_type -> holdfast.v1.CommandResult
-	22,  // 492: holdfast.v1.Ledger.RemoveQuota:output_type -> holdfast.v1.CommandResult
-	22,  // 493: holdfast.v1.Ledger.PutLot:output_type -> holdfast.v1.CommandResult
-	22,  // 494: holdfast.v1.Ledger.BlockLot:output_type -> holdfast.v1.CommandResult
-	22,  // 495: holdfast.v1.Ledger.UnblockLot:output_type -> holdfast.v1.CommandResult
-	22,  // 496: holdfast.v1.Ledger.PutPool:output_type -> holdfast.v1.CommandResult
-	22,  // 497: holdfast.v1.Ledger.RemovePool:output_type -> holdfast.v1.CommandResult
-	22,  // 498: holdfast.v1.Ledger.PutWarehouse:output_type -> holdfast.v1.CommandResult
-	22,  // 499: holdfast.v1.Ledger.Transfer:output_type -> holdfast.v1.CommandResult
-	22,  // 500: holdfast.v1.Ledger.ShipTransfer:output_type -> holdfast.v1.CommandResult
-	22,  // 501: holdfast.v1.Ledger.ReceiveTransfer:output_type -> holdfast.v1.CommandResult
-	22,  // 502: holdfast.v1.Ledger.CancelTransfer:output_type -> holdfast.v1.CommandResult
-	22,  // 503: holdfast.v1.Ledger.OpenCount:output_type -> holdfast.v1.CommandResult
-	22,  // 504: holdfast.v1.Ledger.SubmitCount:output_type -> holdfast.v1.CommandResult
-	22,  // 505: holdfast.v1.Ledger.PostCount:output_type -> holdfast.v1.CommandResult
-	22,  // 506: holdfast.v1.Ledger.CancelCount:output_type -> holdfast.v1.CommandResult
-	22,  // 507: holdfast.v1.Ledger.ChangeSettings:output_type -> holdfast.v1.CommandResult
-	22,  // 508: holdfast.v1.Ledger.SetUser:output_type -> holdfast.v1.CommandResult
-	22,  // 509: holdfast.v1.Ledger.RemoveUser:output_type -> holdfast.v1.CommandResult
-	22,  // 510: holdfast.v1.Ledger.AddToken:output_type -> holdfast.v1.CommandResult
-	22,  // 511: holdfast.v1.Ledger.RemoveToken:output_type -> holdfast.v1.CommandResult
-	22,  // 512: holdfast.v1.Ledger.Reserve:output_type -> holdfast.v1.CommandResult
-	22,  // 513: holdfast.v1.Ledger.Confirm:output_type -> holdfast.v1.CommandResult
-	22,  // 514: holdfast.v1.Ledger.Deduct:output_type -> holdfast.v1.CommandResult
-	22,  // 515: holdfast.v1.Ledger.Release:output_type -> holdfast.v1.CommandResult
-	22,  // 516: holdfast.v1.Ledger.DeductNow:output_type -> holdfast.v1.CommandResult
-	22,  // 517: holdfast.v1.Ledger.Cancel:output_type -> holdfast.v1.CommandResult
-	22,  // 518: holdfast.v1.Ledger.Extend:output_type -> holdfast.v1.CommandResult
-	22,  // 519: holdfast.v1.Ledger.ReturnOrder:output_type -> holdfast.v1.CommandResult
-	67,  // 520: holdfast.v1.Ledger.Execute:output_type -> holdfast.v1.ExecuteResponse
-	69,  // 521: holdfast.v1.Ledger.GetStock:output_type -> holdfast.v1.GetStockResponse
-	72,  // 522: holdfast.v1.Ledger.BatchGetStock:output_type -> holdfast.v1.BatchGetStockResponse
-	77,  // 523: holdfast.v1.Ledger.SumStock:output_type -> holdfast.v1.SumStockResponse
-	79,  // 524: holdfast.v1.Ledger.GetAvailability:output_type -> holdfast.v1.GetAvailabilityResponse
-	82,  // 525: holdfast.v1.Ledger.CheckStock:output_type -> holdfast.v1.CheckStockResponse
-	84,  // 526: holdfast.v1.Ledger.ListStock:output_type -> holdfast.v1.ListStockResponse
-	87,  // 527: holdfast.v1.Ledger.ListWaitingAdjustments:output_type -> holdfast.v1.ListWaitingAdjustmentsResponse
-	90,  // 528: holdfast.v1.Ledger.GetItem:output_type -> holdfast.v1.GetItemResponse
-	92,  // 529: holdfast.v1.Ledger.BatchGetItems:output_type -> holdfast.v1.BatchGetItemsResponse
-	94,  // 530: holdfast.v1.Ledger.SearchItems:output_type -> holdfast.v1.SearchItemsResponse
-	97,  // 531: holdfast.v1.Ledger.GetWarehouse:output_type -> holdfast.v1.GetWarehouseResponse
-	99,  // 532: holdfast.v1.Ledger.ListWarehouses:output_type -> holdfast.v1.ListWarehousesResponse
-	102, // 533: holdfast.v1.Ledger.ListQuotas:output_type -> holdfast.v1.ListQuotasResponse
-	105, // 534: holdfast.v1.Ledger.ListLots:output_type -> holdfast.v1.ListLotsResponse
-	108, // 535: holdfast.v1.Ledger.ListLotStock:output_type -> holdfast.v1.ListLotStockResponse
-	110, // 536: holdfast.v1.Ledger.TraceLot:output_type -> holdfast.v1.TraceLotResponse
-	113, // 537: holdfast.v1.Ledger.ListUnverifiedStock:output_type -> holdfast.v1.ListUnverifiedStockResponse
-	116, // 538: holdfast.v1.Ledger.ListPools:output_type -> holdfast.v1.ListPoolsResponse
-	120, // 539: holdfast.v1.Ledger.GetTransfer:output_type -> holdfast.v1.GetTransferResponse
-	122, // 540: holdfast.v1.Ledger.ListTransfers:output_type -> holdfast.v1.ListTransfersResponse
-	128, // 541: holdfast.v1.Ledger.GetCount:output_type -> holdfast.v1.GetCountResponse
-	130, // 542: holdfast.v1.Ledger.ListCounts:output_type -> holdfast.v1.ListCountsResponse
-	132, // 543: holdfast.v1.Ledger.ListCountLines:output_type -> holdfast.v1.ListCountLinesResponse
-	142, // 544: holdfast.v1.Ledger.GetOrder:output_type -> holdfast.v1.GetOrderResponse
-	144, // 545: holdfast.v1.Ledger.ListOrders:output_type -> holdfast.v1.ListOrdersResponse
-	135, // 546: holdfast.v1.Ledger.GetSettings:output_type -> holdfast.v1.GetSettingsResponse
-	138, // 547: holdfast.v1.Ledger.Identify:output_type -> holdfast.v1.IdentifyResponse
-	140, // 548: holdfast.v1.Ledger.ListUsers:output_type -> holdfast.v1.ListUsersResponse
-	147, // 549: holdfast.v1.Ledger.ListHistory:output_type -> holdfast.v1.ListHistoryResponse
-	151, // 550: holdfast.v1.Ledger.SumHistory:output_type -> holdfast.v1.SumHistoryResponse
-	154, // 551: holdfast.v1.Ledger.ListPastStock:output_type -> holdfast.v1.ListPastStockResponse
-	163, // 552: holdfast.v1.Ledger.GetReport:output_type -> holdfast.v1.GetReportResponse
-	166, // 553: holdfast.v1.Ledger.Watch:output_type -> holdfast.v1.WatchEvent
-	481, // [481:554] is the sub-list for method output_type
-	408, // [408:481] is the sub-list for method input_type
-	408, // [408:408] is the sub-list for extension type_name
-	408, // [408:408] is the sub-list for extension extendee
-	0,   // [0:408] is the sub-list for field type_name
+	172, // 230: holdfast.v1.SearchItemsResponse.age:type_name -> google.protobuf.Duration
+	3,   // 231: holdfast.v1.SearchSkusRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 232: holdfast.v1.SearchSkusRequest.max_age:type_name -> google.protobuf.Duration
+	70,  // 233: holdfast.v1.SearchSkusResponse.keys:type_name -> holdfast.v1.StockKey
+	172, // 234: holdfast.v1.SearchSkusResponse.age:type_name -> google.protobuf.Duration
+	171, // 235: holdfast.v1.Warehouse.created_at:type_name -> google.protobuf.Timestamp
+	171, // 236: holdfast.v1.Warehouse.updated_at:type_name -> google.protobuf.Timestamp
+	3,   // 237: holdfast.v1.GetWarehouseRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 238: holdfast.v1.GetWarehouseRequest.max_age:type_name -> google.protobuf.Duration
+	0,   // 239: holdfast.v1.GetWarehouseResponse.verdict:type_name -> holdfast.v1.Verdict
+	97,  // 240: holdfast.v1.GetWarehouseResponse.warehouse:type_name -> holdfast.v1.Warehouse
+	172, // 241: holdfast.v1.GetWarehouseResponse.age:type_name -> google.protobuf.Duration
+	3,   // 242: holdfast.v1.ListWarehousesRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 243: holdfast.v1.ListWarehousesRequest.max_age:type_name -> google.protobuf.Duration
+	97,  // 244: holdfast.v1.ListWarehousesResponse.warehouses:type_name -> holdfast.v1.Warehouse
+	172, // 245: holdfast.v1.ListWarehousesResponse.age:type_name -> google.protobuf.Duration
+	171, // 246: holdfast.v1.Quota.starts_at:type_name -> google.protobuf.Timestamp
+	171, // 247: holdfast.v1.Quota.ends_at:type_name -> google.protobuf.Timestamp
+	3,   // 248: holdfast.v1.ListQuotasRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 249: holdfast.v1.ListQuotasRequest.max_age:type_name -> google.protobuf.Duration
+	102, // 250: holdfast.v1.ListQuotasResponse.quotas:type_name -> holdfast.v1.Quota
+	172, // 251: holdfast.v1.ListQuotasResponse.age:type_name -> google.protobuf.Duration
+	171, // 252: holdfast.v1.Lot.expires_at:type_name -> google.protobuf.Timestamp
+	171, // 253: holdfast.v1.Lot.recalled_at:type_name -> google.protobuf.Timestamp
+	3,   // 254: holdfast.v1.ListLotsRequest.consistency:type_name -> holdfast.v1.Consistency
+	106, // 255: holdfast.v1.ListLotsRequest.keys:type_name -> holdfast.v1.LotKey
+	172, // 256: holdfast.v1.ListLotsRequest.max_age:type_name -> google.protobuf.Duration
+	105, // 257: holdfast.v1.ListLotsResponse.lots:type_name -> holdfast.v1.Lot
+	172, // 258: holdfast.v1.ListLotsResponse.age:type_name -> google.protobuf.Duration
+	171, // 259: holdfast.v1.LotStock.expires_at:type_name -> google.protobuf.Timestamp
+	8,   // 260: holdfast.v1.LotStock.state:type_name -> holdfast.v1.LotStock.State
+	171, // 261: holdfast.v1.LotStock.ships_until:type_name -> google.protobuf.Timestamp
+	3,   // 262: holdfast.v1.ListLotStockRequest.consistency:type_name -> holdfast.v1.Consistency
+	171, // 263: holdfast.v1.ListLotStockRequest.expires_before:type_name -> google.protobuf.Timestamp
+	70,  // 264: holdfast.v1.ListLotStockRequest.keys:type_name -> holdfast.v1.StockKey
+	172, // 265: holdfast.v1.ListLotStockRequest.max_age:type_name -> google.protobuf.Duration
+	109, // 266: holdfast.v1.ListLotStockResponse.rows:type_name -> holdfast.v1.LotStock
+	172, // 267: holdfast.v1.ListLotStockResponse.age:type_name -> google.protobuf.Duration
+	3,   // 268: holdfast.v1.TraceLotRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 269: holdfast.v1.TraceLotRequest.max_age:type_name -> google.protobuf.Duration
+	0,   // 270: holdfast.v1.TraceLotResponse.verdict:type_name -> holdfast.v1.Verdict
+	148, // 271: holdfast.v1.TraceLotResponse.rows:type_name -> holdfast.v1.HistoryRow
+	171, // 272: holdfast.v1.TraceLotResponse.incomplete_until:type_name -> google.protobuf.Timestamp
+	172, // 273: holdfast.v1.TraceLotResponse.age:type_name -> google.protobuf.Duration
+	9,   // 274: holdfast.v1.UnverifiedStock.reason:type_name -> holdfast.v1.UnverifiedStock.Reason
+	171, // 275: holdfast.v1.UnverifiedStock.counted_at:type_name -> google.protobuf.Timestamp
+	3,   // 276: holdfast.v1.ListUnverifiedStockRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 277: holdfast.v1.ListUnverifiedStockRequest.max_age:type_name -> google.protobuf.Duration
+	114, // 278: holdfast.v1.ListUnverifiedStockResponse.rows:type_name -> holdfast.v1.UnverifiedStock
+	172, // 279: holdfast.v1.ListUnverifiedStockResponse.age:type_name -> google.protobuf.Duration
+	3,   // 280: holdfast.v1.ListPoolsRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 281: holdfast.v1.ListPoolsRequest.max_age:type_name -> google.protobuf.Duration
+	117, // 282: holdfast.v1.ListPoolsResponse.pools:type_name -> holdfast.v1.Pool
+	172, // 283: holdfast.v1.ListPoolsResponse.age:type_name -> google.protobuf.Duration
+	17,  // 284: holdfast.v1.TransferProgress.lots:type_name -> holdfast.v1.LotUnits
+	171, // 285: holdfast.v1.TransferOnItsWay.created_at:type_name -> google.protobuf.Timestamp
+	171, // 286: holdfast.v1.TransferOnItsWay.expected_at:type_name -> google.protobuf.Timestamp
+	14,  // 287: holdfast.v1.TransferOnItsWay.lines:type_name -> holdfast.v1.Line
+	171, // 288: holdfast.v1.TransferOnItsWay.closed_at:type_name -> google.protobuf.Timestamp
+	120, // 289: holdfast.v1.TransferOnItsWay.total:type_name -> holdfast.v1.TransferProgress
+	120, // 290: holdfast.v1.TransferOnItsWay.progress:type_name -> holdfast.v1.TransferProgress
+	1,   // 291: holdfast.v1.TransferOnItsWay.condition:type_name -> holdfast.v1.Condition
+	3,   // 292: holdfast.v1.GetTransferRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 293: holdfast.v1.GetTransferRequest.max_age:type_name -> google.protobuf.Duration
+	0,   // 294: holdfast.v1.GetTransferResponse.verdict:type_name -> holdfast.v1.Verdict
+	121, // 295: holdfast.v1.GetTransferResponse.transfer:type_name -> holdfast.v1.TransferOnItsWay
+	172, // 296: holdfast.v1.GetTransferResponse.age:type_name -> google.protobuf.Duration
+	3,   // 297: holdfast.v1.ListTransfersRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 298: holdfast.v1.ListTransfersRequest.max_age:type_name -> google.protobuf.Duration
+	121, // 299: holdfast.v1.ListTransfersResponse.transfers:type_name -> holdfast.v1.TransferOnItsWay
+	172, // 300: holdfast.v1.ListTransfersResponse.age:type_name -> google.protobuf.Duration
+	171, // 301: holdfast.v1.CountLineStatus.counted_at:type_name -> google.protobuf.Timestamp
+	10,  // 302: holdfast.v1.Count.state:type_name -> holdfast.v1.Count.State
+	171, // 303: holdfast.v1.Count.opened_at:type_name -> google.protobuf.Timestamp
+	171, // 304: holdfast.v1.Count.closed_at:type_name -> google.protobuf.Timestamp
+	126, // 305: holdfast.v1.Count.totals:type_name -> holdfast.v1.CountTotals
+	127, // 306: holdfast.v1.Count.lines:type_name -> holdfast.v1.CountLineStatus
+	171, // 307: holdfast.v1.CountedLine.counted_at:type_name -> google.protobuf.Timestamp
+	17,  // 308: holdfast.v1.CountedLine.lots:type_name -> holdfast.v1.LotUnits
+	17,  // 309: holdfast.v1.CountedLine.lot_differences:type_name -> holdfast.v1.LotUnits
+	3,   // 310: holdfast.v1.GetCountRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 311: holdfast.v1.GetCountRequest.max_age:type_name -> google.protobuf.Duration
+	0,   // 312: holdfast.v1.GetCountResponse.verdict:type_name -> holdfast.v1.Verdict
+	128, // 313: holdfast.v1.GetCountResponse.count:type_name -> holdfast.v1.Count
+	172, // 314: holdfast.v1.GetCountResponse.age:type_name -> google.protobuf.Duration
+	3,   // 315: holdfast.v1.ListCountsRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 316: holdfast.v1.ListCountsRequest.max_age:type_name -> google.protobuf.Duration
+	128, // 317: holdfast.v1.ListCountsResponse.counts:type_name -> holdfast.v1.Count
+	172, // 318: holdfast.v1.ListCountsResponse.age:type_name -> google.protobuf.Duration
+	3,   // 319: holdfast.v1.ListCountLinesRequest.consistency:type_name -> holdfast.v1.Consistency
+	11,  // 320: holdfast.v1.ListCountLinesRequest.which:type_name -> holdfast.v1.ListCountLinesRequest.Which
+	172, // 321: holdfast.v1.ListCountLinesRequest.max_age:type_name -> google.protobuf.Duration
+	0,   // 322: holdfast.v1.ListCountLinesResponse.verdict:type_name -> holdfast.v1.Verdict
+	129, // 323: holdfast.v1.ListCountLinesResponse.lines:type_name -> holdfast.v1.CountedLine
+	172, // 324: holdfast.v1.ListCountLinesResponse.age:type_name -> google.protobuf.Duration
+	12,  // 325: holdfast.v1.Setting.kind:type_name -> holdfast.v1.Setting.Kind
+	3,   // 326: holdfast.v1.GetSettingsRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 327: holdfast.v1.GetSettingsRequest.max_age:type_name -> google.protobuf.Duration
+	136, // 328: holdfast.v1.GetSettingsResponse.settings:type_name -> holdfast.v1.Setting
+	171, // 329: holdfast.v1.GetSettingsResponse.changed_at:type_name -> google.protobuf.Timestamp
+	172, // 330: holdfast.v1.GetSettingsResponse.age:type_name -> google.protobuf.Duration
+	51,  // 331: holdfast.v1.User.grants:type_name -> holdfast.v1.Grant
+	170, // 332: holdfast.v1.User.tokens:type_name -> holdfast.v1.User.Token
+	171, // 333: holdfast.v1.User.created_at:type_name -> google.protobuf.Timestamp
+	171, // 334: holdfast.v1.User.updated_at:type_name -> google.protobuf.Timestamp
+	52,  // 335: holdfast.v1.User.limits:type_name -> holdfast.v1.CallLimit
+	51,  // 336: holdfast.v1.IdentifyResponse.grants:type_name -> holdfast.v1.Grant
+	3,   // 337: holdfast.v1.ListUsersRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 338: holdfast.v1.ListUsersRequest.max_age:type_name -> google.protobuf.Duration
+	139, // 339: holdfast.v1.ListUsersResponse.users:type_name -> holdfast.v1.User
+	172, // 340: holdfast.v1.ListUsersResponse.age:type_name -> google.protobuf.Duration
+	3,   // 341: holdfast.v1.GetOrderRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 342: holdfast.v1.GetOrderRequest.max_age:type_name -> google.protobuf.Duration
+	0,   // 343: holdfast.v1.GetOrderResponse.verdict:type_name -> holdfast.v1.Verdict
+	20,  // 344: holdfast.v1.GetOrderResponse.order:type_name -> holdfast.v1.Order
+	172, // 345: holdfast.v1.GetOrderResponse.age:type_name -> google.protobuf.Duration
+	3,   // 346: holdfast.v1.ListOrdersRequest.consistency:type_name -> holdfast.v1.Consistency
+	5,   // 347: holdfast.v1.ListOrdersRequest.state:type_name -> holdfast.v1.Order.State
+	171, // 348: holdfast.v1.ListOrdersRequest.expires_before:type_name -> google.protobuf.Timestamp
+	172, // 349: holdfast.v1.ListOrdersRequest.max_age:type_name -> google.protobuf.Duration
+	20,  // 350: holdfast.v1.ListOrdersResponse.orders:type_name -> holdfast.v1.Order
+	172, // 351: holdfast.v1.ListOrdersResponse.age:type_name -> google.protobuf.Duration
+	13,  // 352: holdfast.v1.HistoryRow.op:type_name -> holdfast.v1.HistoryRow.Op
+	171, // 353: holdfast.v1.HistoryRow.time:type_name -> google.protobuf.Timestamp
+	171, // 354: holdfast.v1.HistoryRow.occurred_at:type_name -> google.protobuf.Timestamp
+	17,  // 355: holdfast.v1.HistoryRow.lots:type_name -> holdfast.v1.LotUnits
+	3,   // 356: holdfast.v1.ListHistoryRequest.consistency:type_name -> holdfast.v1.Consistency
+	171, // 357: holdfast.v1.ListHistoryRequest.since:type_name -> google.protobuf.Timestamp
+	171, // 358: holdfast.v1.ListHistoryRequest.until:type_name -> google.protobuf.Timestamp
+	70,  // 359: holdfast.v1.ListHistoryRequest.keys:type_name -> holdfast.v1.StockKey
+	13,  // 360: holdfast.v1.ListHistoryRequest.op:type_name -> holdfast.v1.HistoryRow.Op
+	172, // 361: holdfast.v1.ListHistoryRequest.max_age:type_name -> google.protobuf.Duration
+	0,   // 362: holdfast.v1.ListHistoryResponse.verdict:type_name -> holdfast.v1.Verdict
+	148, // 363: holdfast.v1.ListHistoryResponse.rows:type_name -> holdfast.v1.HistoryRow
+	171, // 364: holdfast.v1.ListHistoryResponse.incomplete_until:type_name -> google.protobuf.Timestamp
+	172, // 365: holdfast.v1.ListHistoryResponse.age:type_name -> google.protobuf.Duration
+	3,   // 366: holdfast.v1.SumHistoryRequest.consistency:type_name -> holdfast.v1.Consistency
+	171, // 367: holdfast.v1.SumHistoryRequest.since:type_name -> google.protobuf.Timestamp
+	171, // 368: holdfast.v1.SumHistoryRequest.until:type_name -> google.protobuf.Timestamp
+	172, // 369: holdfast.v1.SumHistoryRequest.max_age:type_name -> google.protobuf.Duration
+	13,  // 370: holdfast.v1.KindSum.op:type_name -> holdfast.v1.HistoryRow.Op
+	152, // 371: holdfast.v1.StockMovements.kinds:type_name -> holdfast.v1.KindSum
+	0,   // 372: holdfast.v1.SumHistoryResponse.verdict:type_name -> holdfast.v1.Verdict
+	153, // 373: holdfast.v1.SumHistoryResponse.stocks:type_name -> holdfast.v1.StockMovements
+	171, // 374: holdfast.v1.SumHistoryResponse.incomplete_until:type_name -> google.protobuf.Timestamp
+	172, // 375: holdfast.v1.SumHistoryResponse.age:type_name -> google.protobuf.Duration
+	171, // 376: holdfast.v1.ListPastStockRequest.at:type_name -> google.protobuf.Timestamp
+	70,  // 377: holdfast.v1.ListPastStockRequest.keys:type_name -> holdfast.v1.StockKey
+	3,   // 378: holdfast.v1.ListPastStockRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 379: holdfast.v1.ListPastStockRequest.max_age:type_name -> google.protobuf.Duration
+	0,   // 380: holdfast.v1.PastStock.verdict:type_name -> holdfast.v1.Verdict
+	171, // 381: holdfast.v1.PastStock.created_at:type_name -> google.protobuf.Timestamp
+	156, // 382: holdfast.v1.ListPastStockResponse.stocks:type_name -> holdfast.v1.PastStock
+	172, // 383: holdfast.v1.ListPastStockResponse.age:type_name -> google.protobuf.Duration
+	4,   // 384: holdfast.v1.GetReportRequest.kind:type_name -> holdfast.v1.ReportKind
+	171, // 385: holdfast.v1.GetReportRequest.since:type_name -> google.protobuf.Timestamp
+	171, // 386: holdfast.v1.GetReportRequest.until:type_name -> google.protobuf.Timestamp
+	3,   // 387: holdfast.v1.GetReportRequest.consistency:type_name -> holdfast.v1.Consistency
+	172, // 388: holdfast.v1.GetReportRequest.lead_time:type_name -> google.protobuf.Duration
+	172, // 389: holdfast.v1.GetReportRequest.max_age:type_name -> google.protobuf.Duration
+	172, // 390: holdfast.v1.GetReportRequest.cut_off:type_name -> google.protobuf.Duration
+	159, // 391: holdfast.v1.MovementSummary.reasons:type_name -> holdfast.v1.ReasonUnits
+	161, // 392: holdfast.v1.ReportRow.reorder:type_name -> holdfast.v1.ReorderAdvice
+	162, // 393: holdfast.v1.ReportRow.accuracy:type_name -> holdfast.v1.CountAccuracy
+	160, // 394: holdfast.v1.ReportRow.movements:type_name -> holdfast.v1.MovementSummary
+	171, // 395: holdfast.v1.ReportDay.since:type_name -> google.protobuf.Timestamp
+	163, // 396: holdfast.v1.GetReportResponse.rows:type_name -> holdfast.v1.ReportRow
+	171, // 397: holdfast.v1.GetReportResponse.incomplete_until:type_name -> google.protobuf.Timestamp
+	171, // 398: holdfast.v1.GetReportResponse.since:type_name -> google.protobuf.Timestamp
+	171, // 399: holdfast.v1.GetReportResponse.until:type_name -> google.protobuf.Timestamp
+	163, // 400: holdfast.v1.GetReportResponse.totals:type_name -> holdfast.v1.ReportRow
+	164, // 401: holdfast.v1.GetReportResponse.days:type_name -> holdfast.v1.ReportDay
+	172, // 402: holdfast.v1.GetReportResponse.age:type_name -> google.protobuf.Duration
+	165, // 403: holdfast.v1.GetReportResponse.classes:type_name -> holdfast.v1.ReportClass
+	163, // 404: holdfast.v1.GetReportResponse.low_stock:type_name -> holdfast.v1.ReportRow
+	163, // 405: holdfast.v1.GetReportResponse.warehouse_totals:type_name -> holdfast.v1.ReportRow
+	171, // 406: holdfast.v1.GetReportResponse.final_at:type_name -> google.protobuf.Timestamp
+	13,  // 407: holdfast.v1.WatchRequest.ops:type_name -> holdfast.v1.HistoryRow.Op
+	172, // 408: holdfast.v1.WatchRequest.expiring_ahead:type_name -> google.protobuf.Duration
+	171, // 409: holdfast.v1.WarehouseChange.time:type_name -> google.protobuf.Timestamp
+	148, // 410: holdfast.v1.WatchEvent.change:type_name -> holdfast.v1.HistoryRow
+	20,  // 411: holdfast.v1.WatchEvent.expiring:type_name -> holdfast.v1.Order
+	172, // 412: holdfast.v1.WatchEvent.age:type_name -> google.protobuf.Duration
+	168, // 413: holdfast.v1.WatchEvent.warehouse_change:type_name -> holdfast.v1.WarehouseChange
+	171, // 414: holdfast.v1.User.Token.added_at:type_name -> google.protobuf.Timestamp
+	171, // 415: holdfast.v1.User.Token.expires_at:type_name -> google.protobuf.Timestamp
+	23,  // 416: holdfast.v1.Ledger.SetStock:input_type -> holdfast.v1.SetStockRequest
+	24,  // 417: holdfast.v1.Ledger.AdjustStock:input_type -> holdfast.v1.AdjustStockRequest
+	25,  // 418: holdfast.v1.Ledger.ApproveAdjustment:input_type -> holdfast.v1.ApproveAdjustmentRequest
+	26,  // 419: holdfast.v1.Ledger.RejectAdjustment:input_type -> holdfast.v1.RejectAdjustmentRequest
+	27,  // 420: holdfast.v1.Ledger.UndoImport:input_type -> holdfast.v1.UndoImportRequest
+	28,  // 421: holdfast.v1.Ledger.CompleteImport:input_type -> holdfast.v1.CompleteImportRequest
+	30,  // 422: holdfast.v1.Ledger.SetPolicy:input_type -> holdfast.v1.SetPolicyRequest
+	48,  // 423: holdfast.v1.Ledger.RetireSku:input_type -> holdfast.v1.RetireSkuRequest
+	42,  // 424: holdfast.v1.Ledger.PutItem:input_type -> holdfast.v1.PutItemRequest
+	47,  // 425: holdfast.v1.Ledger.MarkStock:input_type -> holdfast.v1.MarkStockRequest
+	31,  // 426: holdfast.v1.Ledger.PutQuota:input_type -> holdfast.v1.PutQuotaRequest
+	32,  // 427: holdfast.v1.Ledger.RemoveQuota:input_type -> holdfast.v1.RemoveQuotaRequest
+	33,  // 428: holdfast.v1.Ledger.PutLot:input_type -> holdfast.v1.PutLotRequest
+	34,  // 429: holdfast.v1.Ledger.BlockLot:input_type -> holdfast.v1.BlockLotRequest
+	35,  // 430: holdfast.v1.Ledger.UnblockLot:input_type -> holdfast.v1.UnblockLotRequest
+	36,  // 431: holdfast.v1.Ledger.PutPool:input_type -> holdfast.v1.PutPoolRequest
+	37,  // 432: holdfast.v1.Ledger.RemovePool:input_type -> holdfast.v1.RemovePoolRequest
+	41,  // 433: holdfast.v1.Ledger.PutWarehouse:input_type -> holdfast.v1.PutWarehouseRequest
+	49,  // 434: holdfast.v1.Ledger.Transfer:input_type -> holdfast.v1.TransferRequest
+	38,  // 435: holdfast.v1.Ledger.ShipTransfer:input_type -> holdfast.v1.ShipTransferRequest
+	39,  // 436: holdfast.v1.Ledger.ReceiveTransfer:input_type -> holdfast.v1.ReceiveTransferRequest
+	40,  // 437: holdfast.v1.Ledger.CancelTransfer:input_type -> holdfast.v1.CancelTransferRequest
+	43,  // 438: holdfast.v1.Ledger.OpenCount:input_type -> holdfast.v1.OpenCountRequest
+	44,  // 439: holdfast.v1.Ledger.SubmitCount:input_type -> holdfast.v1.SubmitCountRequest
+	45,  // 440: holdfast.v1.Ledger.PostCount:input_type -> holdfast.v1.PostCountRequest
+	46,  // 441: holdfast.v1.Ledger.CancelCount:input_type -> holdfast.v1.CancelCountRequest
+	50,  // 442: holdfast.v1.Ledger.ChangeSettings:input_type -> holdfast.v1.ChangeSettingsRequest
+	53,  // 443: holdfast.v1.Ledger.SetUser:input_type -> holdfast.v1.SetUserRequest
+	54,  // 444: holdfast.v1.Ledger.RemoveUser:input_type -> holdfast.v1.RemoveUserRequest
+	55,  // 445: holdfast.v1.Ledger.AddToken:input_type -> holdfast.v1.AddTokenRequest
+	56,  // 446: holdfast.v1.Ledger.RemoveToken:input_type -> holdfast.v1.RemoveTokenRequest
+	57,  // 447: holdfast.v1.Ledger.Reserve:input_type -> holdfast.v1.ReserveRequest
+	63,  // 448: holdfast.v1.Ledger.Confirm:input_type -> holdfast.v1.ConfirmRequest
+	58,  // 449: holdfast.v1.Ledger.Deduct:input_type -> holdfast.v1.DeductRequest
+	59,  // 450: holdfast.v1.Ledger.Release:input_type -> holdfast.v1.ReleaseRequest
+	60,  // 451: holdfast.v1.Ledger.DeductNow:input_type -> holdfast.v1.DeductNowRequest
+	61,  // 452: holdfast.v1.Ledger.Cancel:input_type -> holdfast.v1.CancelRequest
+	62,  // 453: holdfast.v1.Ledger.Extend:input_type -> holdfast.v1.ExtendRequest
+	64,  // 454: holdfast.v1.Ledger.ReturnOrder:input_type -> holdfast.v1.ReturnOrderRequest
+	66,  // 455: holdfast.v1.Ledger.Execute:input_type -> holdfast.v1.ExecuteRequest
+	68,  // 456: holdfast.v1.Ledger.GetStock:input_type -> holdfast.v1.GetStockRequest
+	71,  // 457: holdfast.v1.Ledger.BatchGetStock:input_type -> holdfast.v1.BatchGetStockRequest
+	73,  // 458: holdfast.v1.Ledger.SumStock:input_type -> holdfast.v1.SumStockRequest
+	78,  // 459: holdfast.v1.Ledger.GetAvailability:input_type -> holdfast.v1.GetAvailabilityRequest
+	80,  // 460: holdfast.v1.Ledger.CheckStock:input_type -> holdfast.v1.CheckStockRequest
+	83,  // 461: holdfast.v1.Ledger.ListStock:input_type -> holdfast.v1.ListStockRequest
+	86,  // 462: holdfast.v1.Ledger.ListWaitingAdjustments:input_type -> holdfast.v1.ListWaitingAdjustmentsRequest
+	89,  // 463: holdfast.v1.Ledger.GetItem:input_type -> holdfast.v1.GetItemRequest
+	91,  // 464: holdfast.v1.Ledger.BatchGetItems:input_type -> holdfast.v1.BatchGetItemsRequest
+	93,  // 465: holdfast.v1.Ledger.SearchItems:input_type -> holdfast.v1.SearchItemsRequest
+	95,  // 466: holdfast.v1.Ledger.SearchSkus:input_type -> holdfast.v1.SearchSkusRequest
+	98,  // 467: holdfast.v1.Ledger.GetWarehouse:input_type -> holdfast.v1.GetWarehouseRequest
+	100, // 468: holdfast.v1.Ledger.ListWarehouses:input_type -> holdfast.v1.ListWarehousesRequest
+	103, // 469: holdfast.v1.Ledger.ListQuotas:input_type -> holdfast.v1.ListQuotasRequest
+	107, // 470: holdfast.v1.Ledger.ListLots:input_type -> holdfast.v1.ListLotsRequest
+	110, // 471: holdfast.v1.Ledger.ListLotStock:input_type -> holdfast.v1.ListLotStockRequest
+	112, // 472: holdfast.v1.Ledger.TraceLot:input_type -> holdfast.v1.TraceLotRequest
+	115, // 473: holdfast.v1.Ledger.ListUnverifiedStock:input_type -> holdfast.v1.ListUnverifiedStockRequest
+	118, // 474: holdfast.v1.Ledger.ListPools:input_type -> holdfast.v1.ListPoolsRequest
+	122, // 475: holdfast.v1.Ledger.GetTransfer:input_type -> holdfast.v1.GetTransferRequest
+	124, // 476: holdfast.v1.Ledger.ListTransfers:input_type -> holdfast.v1.ListTransfersRequest
+	130, // 477: holdfast.v1.Ledger.GetCount:input_type -> holdfast.v1.GetCountRequest
+	132, // 478: holdfast.v1.Ledger.ListCounts:input_type -> holdfast.v1.ListCountsRequest
+	134, // 479: holdfast.v1.Ledger.ListCountLines:input_type -> holdfast.v1.ListCountLinesRequest
+	144, // 480: holdfast.v1.Ledger.GetOrder:input_type -> holdfast.v1.GetOrderRequest
+	146, // 481: holdfast.v1.Ledger.ListOrders:input_type -> holdfast.v1.ListOrdersRequest
+	137, // 482: holdfast.v1.Ledger.GetSettings:input_type -> holdfast.v1.GetSettingsRequest
+	140, // 483: holdfast.v1.Ledger.Identify:input_type -> holdfast.v1.IdentifyRequest
+	142, // 484: holdfast.v1.Ledger.ListUsers:input_type -> holdfast.v1.ListUsersRequest
+	149, // 485: holdfast.v1.Ledger.ListHistory:input_type -> holdfast.v1.ListHistoryRequest
+	151, // 486: holdfast.v1.Ledger.SumHistory:input_type -> holdfast.v1.SumHistoryRequest
+	155, // 487: holdfast.v1.Ledger.ListPastStock:input_type -> holdfast.v1.ListPastStockRequest
+	158, // 488: holdfast.v1.Ledger.GetReport:input_type -> holdfast.v1.GetReportRequest
+	167, // 489: holdfast.v1.Ledger.Watch:input_type -> holdfast.v1.WatchRequest
+	22,  // 490: holdfast.v1.Ledger.SetStock:output_type -> holdfast.v1.CommandResult
+	22,  // 491: holdfast.v1.Ledger.AdjustStock:output_type -> holdfast.v1.CommandResult
+	22,  // 492: holdfast.v1.Ledger.ApproveAdjustment:output_type -> holdfast.v1.CommandResult
+	22,  // 493: holdfast.v1.Ledger.RejectAdjustment:output_type -> holdfast.v1.CommandResult
+	22,  // 494: holdfast.v1.Ledger.UndoImport:output_type -> holdfast.v1.CommandResult
+	22,  // 495: holdfast.v1.Ledger.CompleteImport:output_type -> holdfast.v1.CommandResult
+	22,  // 496: holdfast.v1.Ledger.SetPolicy:output_type -> holdfast.v1.CommandResult
+	22,  // 497: holdfast.v1.Ledger.RetireSku:output_type -> holdfast.v1.CommandResult
+	22,  // 498: holdfast.v1.Ledger.PutItem:output_type -> holdfast.v1.CommandResult
+	22,  // 499: holdfast.v1.Ledger.MarkStock:output_type -> holdfast.v1.CommandResult
+	22,  // 500: holdfast.v1.Ledger.PutQuota:output_type -> holdfast.v1.CommandResult
+	22,  // 501: holdfast.v1.Ledger.RemoveQuota:output_type -> holdfast.v1.CommandResult
+	22,  // 502: holdfast.v1.Ledger.PutLot:output_type -> holdfast.v1.CommandResult
+	22,  // 503: holdfast.v1.Ledger.BlockLot:output_type -> holdfast.v1.CommandResult
+	22,  // 504: holdfast.v1.Ledger.UnblockLot:output_type -> holdfast.v1.CommandResult
+	22,  // 505: holdfast.v1.Ledger.PutPool:output_type -> holdfast.v1.CommandResult
+	22,  // 506: holdfast.v1.Ledger.RemovePool:output_type -> holdfast.v1.CommandResult
+	22,  // 507: holdfast.v1.Ledger.PutWarehouse:output_type -> holdfast.v1.CommandResult
+	22,  // 508: holdfast.v1.Ledger.Transfer:output_type -> holdfast.v1.CommandResult
+	22,  // 509: holdfast.v1.Ledger.ShipTransfer:output_type -> holdfast.v1.CommandResult
+	22,  // 510: holdfast.v1.Ledger.ReceiveTransfer:output_type -> holdfast.v1.CommandResult
+	22,  // 511: holdfast.v1.Ledger.CancelTransfer:output_type -> holdfast.v1.CommandResult
+	22,  // 512: holdfast.v1.Ledger.OpenCount:output_type -> holdfast.v1.CommandResult
+	22,  // 513: holdfast.v1.Ledger.SubmitCount:output_type -> holdfast.v1.CommandResult
+	22,  // 514: holdfast.v1.Ledger.PostCount:output_type -> holdfast.v1.CommandResult
+	22,  // 515: holdfast.v1.Ledger.CancelCount:output_type -> holdfast.v1.CommandResult
+	22,  // 516: holdfast.v1.Ledger.ChangeSettings:output_type -> holdfast.v1.CommandResult
+	22,  // 517: holdfast.v1.Ledger.SetUser:output_type -> holdfast.v1.CommandResult
+	22,  // 518: holdfast.v1.Ledger.RemoveUser:output_type -> holdfast.v1.CommandResult
+	22,  // 519: holdfast.v1.Ledger.AddToken:output_type -> holdfast.v1.CommandResult
+	22,  // 520: holdfast.v1.Ledger.RemoveToken:output_type -> holdfast.v1.CommandResult
+	22,  // 521: holdfast.v1.Ledger.Reserve:output_type -> holdfast.v1.CommandResult
+	22,  // 522: holdfast.v1.Ledger.Confirm:output_type -> holdfast.v1.CommandResult
+	22,  // 523: holdfast.v1.Ledger.Deduct:output_type -> holdfast.v1.CommandResult
+	22,  // 524: holdfast.v1.Ledger.Release:output_type -> holdfast.v1.CommandResult
+	22,  // 525: holdfast.v1.Ledger.DeductNow:output_type -> holdfast.v1.CommandResult
+	22,  // 526: holdfast.v1.Ledger.Cancel:output_type -> holdfast.v1.CommandResult
+	22,  // 527: holdfast.v1.Ledger.Extend:output_type -> holdfast.v1.CommandResult
+	22,  // 528: holdfast.v1.Ledger.ReturnOrder:output_type -> holdfast.v1.CommandResult
+	67,  // 529: holdfast.v1.Ledger.Execute:output_type -> holdfast.v1.ExecuteResponse
+	69,  // 530: holdfast.v1.Ledger.GetStock:output_type -> holdfast.v1.GetStockResponse
+	72,  // 531: holdfast.v1.Ledger.BatchGetStock:output_type -> holdfast.v1.BatchGetStockResponse
+	77,  // 532: holdfast.v1.Ledger.SumStock:output_type -> holdfast.v1.SumStockResponse
+	79,  // 533: holdfast.v1.Ledger.GetAvailability:output_type -> holdfast.v1.GetAvailabilityResponse
+	82,  // 534: holdfast.v1.Ledger.CheckStock:output_type -> holdfast.v1.CheckStockResponse
+	84,  // 535: holdfast.v1.Ledger.ListStock:output_type -> holdfast.v1.ListStockResponse
+	87,  // 536: holdfast.v1.Ledger.ListWaitingAdjustments:output_type -> holdfast.v1.ListWaitingAdjustmentsResponse
+	90,  // 537: holdfast.v1.Ledger.GetItem:output_type -> holdfast.v1.GetItemResponse
+	92,  // 538: holdfast.v1.Ledger.BatchGetItems:output_type -> holdfast.v1.BatchGetItemsResponse
+	94,  // 539: holdfast.v1.Ledger.SearchItems:output_type -> holdfast.v1.SearchItemsResponse
+	96,  // 540: holdfast.v1.Ledger.SearchSkus:output_type -> holdfast.v1.SearchSkusResponse
+	99,  // 541: holdfast.v1.Ledger.GetWarehouse:output_type -> holdfast.v1.GetWarehouseResponse
+	101, // 542: holdfast.v1.Ledger.ListWarehouses:output_type -> holdfast.v1.ListWarehousesResponse
+	104, // 543: holdfast.v1.Ledger.ListQuotas:output_type -> holdfast.v1.ListQuotasResponse
+	108, // 544: holdfast.v1.Ledger.ListLots:output_type -> holdfast.v1.ListLotsResponse
+	111, // 545: holdfast.v1.Ledger.ListLotStock:output_type -> holdfast.v1.ListLotStockResponse
+	113, // 546: holdfast.v1.Ledger.TraceLot:output_type -> holdfast.v1.TraceLotResponse
+	116, // 547: holdfast.v1.Ledger.ListUnverifiedStock:output_type -> holdfast.v1.ListUnverifiedStockResponse
+	119, // 548: holdfast.v1.Ledger.ListPools:output_type -> holdfast.v1.ListPoolsResponse
+	123, // 549: holdfast.v1.Ledger.GetTransfer:output_type -> holdfast.v1.GetTransferResponse
+	125, // 550: holdfast.v1.Ledger.ListTransfers:output_type -> holdfast.v1.ListTransfersResponse
+	131, // 551: holdfast.v1.Ledger.GetCount:output_type -> holdfast.v1.GetCountResponse
+	133, // 552: holdfast.v1.Ledger.ListCounts:output_type -> holdfast.v1.ListCountsResponse
+	135, // 553: holdfast.v1.Ledger.ListCountLines:output_type -> holdfast.v1.ListCountLinesResponse
+	145, // 554: holdfast.v1.Ledger.GetOrder:output_type -> holdfast.v1.GetOrderResponse
+	147, // 555: holdfast.v1.Ledger.ListOrders:output_type -> holdfast.v1.ListOrdersResponse
+	138, // 556: holdfast.v1.Ledger.GetSettings:output_type -> holdfast.v1.GetSettingsResponse
+	141, // 557: holdfast.v1.Ledger.Identify:output_type -> holdfast.v1.IdentifyResponse
+	143, // 558: holdfast.v1.Ledger.ListUsers:output_type -> holdfast.v1.ListUsersResponse
+	150, // 559: holdfast.v1.Ledger.ListHistory:output_type -> holdfast.v1.ListHistoryResponse
+	154, // 560: holdfast.v1.Ledger.SumHistory:output_type -> holdfast.v1.SumHistoryResponse
+	157, // 561: holdfast.v1.Ledger.ListPastStock:output_type -> holdfast.v1.ListPastStockResponse
+	166, // 562: holdfast.v1.Ledger.GetReport:output_type -> holdfast.v1.GetReportResponse
+	169, // 563: holdfast.v1.Ledger.Watch:output_type -> holdfast.v1.WatchEvent
+	490, // [490:564] is the sub-list for method output_type
+	416, // [416:490] is the sub-list for method input_type
+	416, // [416:416] is the sub-list for extension type_name
+	416, // [416:416] is the sub-list for extension extendee
+	0,   // [0:416] is the sub-list for field type_name
 }
 
 func init() { file_holdfast_v1_ledger_proto_init() }
@@ -21895,12 +22179,12 @@ func file_holdfast_v1_ledger_proto_init() {
 		(*Command_BlockLot)(nil),
 		(*Command_UnblockLot)(nil),
 	}
-	file_holdfast_v1_ledger_proto_msgTypes[131].OneofWrappers = []any{
+	file_holdfast_v1_ledger_proto_msgTypes[134].OneofWrappers = []any{
 		(*HistoryRow_AvailableBefore)(nil),
 		(*HistoryRow_AvailableAfter)(nil),
 		(*HistoryRow_FromOutside)(nil),
 	}
-	file_holdfast_v1_ledger_proto_msgTypes[146].OneofWrappers = []any{
+	file_holdfast_v1_ledger_proto_msgTypes[149].OneofWrappers = []any{
 		(*ReportRow_DaysOfCover)(nil),
 	}
 	type x struct{}
@@ -21909,7 +22193,7 @@ func file_holdfast_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_holdfast_v1_ledger_proto_rawDesc), len(file_holdfast_v1_ledger_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   154,
+			NumMessages:   157,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -102,6 +102,7 @@ const (
 	Ledger_GetItem_FullMethodName                = "/holdfast.v1.Ledger/GetItem"
 	Ledger_BatchGetItems_FullMethodName          = "/holdfast.v1.Ledger/BatchGetItems"
 	Ledger_SearchItems_FullMethodName            = "/holdfast.v1.Ledger/SearchItems"
+	Ledger_SearchSkus_FullMethodName             = "/holdfast.v1.Ledger/SearchSkus"
 	Ledger_GetWarehouse_FullMethodName           = "/holdfast.v1.Ledger/GetWarehouse"
 	Ledger_ListWarehouses_FullMethodName         = "/holdfast.v1.Ledger/ListWarehouses"
 	Ledger_ListQuotas_FullMethodName             = "/holdfast.v1.Ledger/ListQuotas"
@@ -236,6 +237,8 @@ type LedgerClient interface {
 	BatchGetItems(ctx context.Context, in *BatchGetItemsRequest, opts ...grpc.CallOption) (*BatchGetItemsResponse, error)
 	// Finds items by name or barcode, or lists them.
 	SearchItems(ctx context.Context, in *SearchItemsRequest, opts ...grpc.CallOption) (*SearchItemsResponse, error)
+	// Finds the SKUs that have a stock level, ignoring the case of ASCII letters.
+	SearchSkus(ctx context.Context, in *SearchSkusRequest, opts ...grpc.CallOption) (*SearchSkusResponse, error)
 	// Returns a warehouse.
 	GetWarehouse(ctx context.Context, in *GetWarehouseRequest, opts ...grpc.CallOption) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
@@ -793,6 +796,16 @@ func (c *ledgerClient) SearchItems(ctx context.Context, in *SearchItemsRequest, 
 	return out, nil
 }
 
+func (c *ledgerClient) SearchSkus(ctx context.Context, in *SearchSkusRequest, opts ...grpc.CallOption) (*SearchSkusResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SearchSkusResponse)
+	err := c.cc.Invoke(ctx, Ledger_SearchSkus_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) GetWarehouse(ctx context.Context, in *GetWarehouseRequest, opts ...grpc.CallOption) (*GetWarehouseResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(GetWarehouseResponse)
@@ -1141,6 +1154,8 @@ type LedgerServer interface {
 	BatchGetItems(context.Context, *BatchGetItemsRequest) (*BatchGetItemsResponse, error)
 	// Finds items by name or barcode, or lists them.
 	SearchItems(context.Context, *SearchItemsRequest) (*SearchItemsResponse, error)
+	// Finds the SKUs that have a stock level, ignoring the case of ASCII letters.
+	SearchSkus(context.Context, *SearchSkusRequest) (*SearchSkusResponse, error)
 	// Returns a warehouse.
 	GetWarehouse(context.Context, *GetWarehouseRequest) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
@@ -1347,6 +1362,9 @@ func (UnimplementedLedgerServer) BatchGetItems(context.Context, *BatchGetItemsRe
 }
 func (UnimplementedLedgerServer) SearchItems(context.Context, *SearchItemsRequest) (*SearchItemsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method SearchItems not implemented")
+}
+func (UnimplementedLedgerServer) SearchSkus(context.Context, *SearchSkusRequest) (*SearchSkusResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SearchSkus not implemented")
 }
 func (UnimplementedLedgerServer) GetWarehouse(context.Context, *GetWarehouseRequest) (*GetWarehouseResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetWarehouse not implemented")
@@ -2338,6 +2356,24 @@ func _Ledger_SearchItems_Handler(srv interface{}, ctx context.Context, dec func(
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_SearchSkus_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SearchSkusRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).SearchSkus(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_SearchSkus_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).SearchSkus(ctx, req.(*SearchSkusRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_GetWarehouse_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(GetWarehouseRequest)
 	if err := dec(in); err != nil {
@@ -2951,6 +2987,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SearchItems",
 			Handler:    _Ledger_SearchItems_Handler,
+		},
+		{
+			MethodName: "SearchSkus",
+			Handler:    _Ledger_SearchSkus_Handler,
 		},
 		{
 			MethodName: "GetWarehouse",

@@ -42,6 +42,11 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_search_items_iter(
     const hf_call_options *options,
     bool (*visit)(void *user, const hf_v1_item *item), void *user);
 
+HF_API HF_MUST_CHECK hf_verdict hf_v1_search_skus_iter(
+    hf_client *client, const hf_v1_search_skus_request *request,
+    const hf_call_options *options,
+    bool (*visit)(void *user, const hf_v1_stock_key *item), void *user);
+
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_warehouses_iter(
     hf_client *client, const hf_v1_list_warehouses_request *request,
     const hf_call_options *options,

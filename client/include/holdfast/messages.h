@@ -516,6 +516,23 @@ typedef struct hf_v1_search_items_response {
     const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
 } hf_v1_search_items_response;
 
+typedef struct hf_v1_stock_key {
+    const char *sku;
+    uint32_t warehouse;
+} hf_v1_stock_key;
+
+typedef struct hf_v1_search_skus_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    /* by SKU; for each one, the first stock level that the caller may read, even if retired */
+    const hf_v1_stock_key *const *items;
+    const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
+} hf_v1_search_skus_response;
+
 typedef struct hf_v1_warehouse {
     uint32_t warehouse;
     const char *name;
@@ -1300,6 +1317,20 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_search_items(
     hf_client *client, const hf_v1_search_items_request *request,
     const hf_call_options *options, hf_v1_search_items_response **out);
 
+typedef struct hf_v1_search_skus_request {
+    size_t size;
+    size_t terms_count;
+    const char *const *terms; /* 1 to 1,000; a SKU must begin with one of them */
+    bool whole; /* a SKU must equal a term instead, apart from ASCII spaces and punctuation */
+    uint32_t page_size; /* default 100, maximum 1,000 */
+    const char *page_token;
+} hf_v1_search_skus_request;
+
+/* Finds the SKUs that have a stock level, ignoring the case of ASCII letters. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_search_skus(
+    hf_client *client, const hf_v1_search_skus_request *request,
+    const hf_call_options *options, hf_v1_search_skus_response **out);
+
 typedef struct hf_v1_get_warehouse_request {
     size_t size;
     uint32_t warehouse;
@@ -1343,6 +1374,10 @@ typedef struct hf_v1_list_lots_request {
     const char *sku_prefix; /* only SKUs with this prefix */
     const char *lot; /* empty: all lots */
     bool recalled_only;
+    size_t keys_count;
+    /* At most 1,000. Only these lots, in this order and in one page; unknown ones are omitted.
+     * Excludes page_token, sku, sku_prefix and lot. */
+    const hf_lot_key *keys;
 } hf_v1_list_lots_request;
 
 /* Lists lots by SKU and then by id, including those without units. */
@@ -1361,6 +1396,8 @@ typedef struct hf_v1_list_lot_stock_request {
     uint32_t warehouse; /* 0: all warehouses */
     const char *lot; /* empty: all lots */
     int64_t expires_before_ms; /* only lots with an earlier expires_at */
+    size_t keys_count;
+    const hf_stock_key *keys; /* only these stock levels, at most 1,000 */
 } hf_v1_list_lot_stock_request;
 
 /* Lists the units of each lot, by stock level and then by expiry. */
@@ -1547,6 +1584,9 @@ typedef struct hf_v1_list_history_request {
     bool by_stock_level;
     const char *sku_prefix; /* with by_stock_level: only SKUs with this prefix */
     uint64_t after_log_index; /* with by_stock_level: only changes with a higher log_index */
+    size_t keys_count;
+    const hf_stock_key *keys; /* with by_stock_level: only these stock levels, at most 1,000 */
+    hf_history_op op; /* only this operation */
 } hf_v1_list_history_request;
 
 /* Lists stock changes by SKU, order, time or actor. */

@@ -20,6 +20,11 @@ typedef struct hf_stock_key {
     uint32_t warehouse;
 } hf_stock_key;
 
+typedef struct hf_lot_key {
+    const char *sku;
+    const char *lot;
+} hf_lot_key;
+
 typedef struct hf_stock_item {
     hf_verdict verdict; /* HF_OK or HF_SKU_NOT_FOUND */
     hf_stock stock;     /* sku and warehouse are always set; the rest only with HF_OK */

@@ -67,6 +67,21 @@ bool put_stock_key_list(struct message *message, uint32_t number, const char *na
     return true;
 }
 
+bool put_lot_key_list(struct message *message, uint32_t number, const char *name,
+                      const hf_lot_key *keys, size_t count, struct error *error)
+{
+    if (!encode_check_list(name, keys, count, error)) {
+        return false;
+    }
+    for (size_t i = 0; i < count; i++) {
+        size_t start_offset = begin_part(message, number);
+        put_text(message, 1, keys[i].sku);
+        put_text(message, 2, keys[i].lot);
+        end_part(message, start_offset);
+    }
+    return true;
+}
+
 bool put_purchase_limit_list(struct message *message, uint32_t number, const char *name,
                              const hf_purchase_limit *limits, size_t count, struct error *error)
 {

@@ -84,6 +84,8 @@ struct read_method {
                                  const hf_line *lines, size_t count, struct error *error);
 [[nodiscard]] bool put_stock_key_list(struct message *message, uint32_t number, const char *name,
                                       const hf_stock_key *keys, size_t count, struct error *error);
+[[nodiscard]] bool put_lot_key_list(struct message *message, uint32_t number, const char *name,
+                                    const hf_lot_key *keys, size_t count, struct error *error);
 [[nodiscard]] bool put_purchase_limit_list(struct message *message, uint32_t number,
                                            const char *name, const hf_purchase_limit *limits,
                                            size_t count, struct error *error);

@@ -367,6 +367,13 @@ struct ledger_level_filter {
     struct bytes sku_prefix;
     uint32_t warehouse;
 };
+/* The only stock levels that a list covers, unless `count` is 0. */
+struct ledger_level_set {
+    const struct stock_key *keys; /* in key order */
+    size_t count;
+};
+/* Sorts `keys`, and returns the set that refers to them. */
+struct ledger_level_set ledger_level_set_of(struct stock_key *keys, size_t count);
 /* Like ledger_list_stock, but subtracts its work from *record_budget. If that runs out, it sets
  * `next_cursor` as ledger_list_orders does. */
 [[nodiscard]] bool ledger_find_stock(struct ledger *ledger, struct ledger_level_filter filter,
@@ -477,8 +484,9 @@ struct ledger_history_filter {
     bool newest_first;
     /* Searches all SKUs in key order. It excludes sku, order_id and newest_first. */
     bool by_level;
-    struct bytes sku_prefix; /* only with by_level */
-    uint64_t after_index;    /* only with by_level: the rows of later log entries */
+    struct bytes sku_prefix;        /* only with by_level */
+    uint64_t after_index;           /* only with by_level: the rows of later log entries */
+    struct ledger_level_set levels; /* only with by_level */
 };
 
 typedef bool (*ledger_found_visit)(void *context, struct bytes sku, uint32_t warehouse,

@@ -33,6 +33,7 @@ struct lot_filter {
     struct bytes lot;
     /* Lets ledger_list_lot_stock omit the stock levels that have no lot, which is much cheaper. */
     bool needs_lots;
+    struct ledger_level_set levels; /* only for ledger_list_lot_stock */
 };
 
 [[nodiscard]] bool ledger_get_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,

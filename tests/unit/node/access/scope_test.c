@@ -308,6 +308,7 @@ static void reads_are_judged_by_what_they_show(void **state)
         READ(list_count_lines, "{\"count_id\":\"mixed\"}", false, false),
         READ(get_item, "{\"sku\":\"A1\"}", true, true),
         READ(get_item, "{\"sku\":\"B1\"}", false, true),
+        READ(search_skus, "{\"terms\":[\"b\"]}", true, true),
         READ(search_items, "{}", true, true),
         READ(search_items, "{\"sku_prefix\":\"A\"}", true, true),
         READ(search_items, "{\"sku_prefix\":\"A\",\"query\":\"tea\"}", true, true),
