@@ -7,6 +7,7 @@ import { tell, warn } from "../notices.js";
 import { Draft, drafts } from "../scanning/draft.js";
 import { assumedLotsText, noteOf, warningsOf } from "../warnings.js";
 import { nameText, word } from "../words.js";
+import { renewBasis } from "./basis.js";
 
 /** @typedef {import('../calls.js').Command} Command */
 /** @typedef {import('../calls.js').Outcome} Outcome */
@@ -72,7 +73,11 @@ export function tellPending(command, { saved = "Nothing has changed yet." }) {
 /** @param {Command} command @param {boolean} isApplied */
 export function endSending(command, isApplied) {
   if (command.draft !== undefined) {
-    new Draft(command.draft).endSending(command, isApplied);
+    const draft = new Draft(command.draft);
+    draft.endSending(command, isApplied);
+    if (isApplied) {
+      renewBasis(draft);
+    }
   }
 }
 

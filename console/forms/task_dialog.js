@@ -15,6 +15,7 @@ import { resumeForm, storeForm } from "../scanning/stored_form.js";
 import { showReminders, unsentText } from "../scanning/unsent.js";
 import { ownName, userName } from "../session.js";
 import { counted, nameText } from "../words.js";
+import { basisField, bookingsOf, overlapsOf } from "./basis.js";
 import { checkField, field, fieldRow, Question, Slip, textOf, trimmedOf, wordField } from "./fields.js";
 import { forceFields, Shortage } from "./force.js";
 import {
@@ -37,6 +38,7 @@ import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
 /** @typedef {import('../calls.js').Outcome} Outcome */
 /** @typedef {import('../dom.js').Child} Child */
 /** @typedef {import('../scanning/draft.js').Entry} Entry */
+/** @typedef {import('./basis.js').Overlaps} Overlaps */
 /** A row of the preview: the subject, its current value, and its new value. @typedef {[Child | Child[], Child, Child]} Change */
 
 /**
@@ -50,7 +52,7 @@ import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
  *   order, a transfer or a count must have one. Take it from that document, so that other sales do not disturb it.
  * @property {(string | false)[]} [doubts] likely mistakes, which the user must confirm
  * @property {Set<string>} [leavesOut] the SKUs whose entries stay in the task's list
- * @property {number} [warehouse] of lines that name none, for the check of their quantities
+ * @property {number} [warehouse] of lines that name none, or in which a receipt arrives
  * @property {string} words the label of the button: "Set to 12"
  * @property {Change[]} changes
  * @property {[string, string]} [heads] of the two values; default: Current, New
@@ -165,6 +167,7 @@ class TaskDialog {
         el("button", { type: "button", onclick: () => this.#askToClose() }, "Close"),
         this.continueButton,
       ),
+      basisField(),
     );
     this.preview = el("form", { class: "preview", hidden: true });
     /** @type {HTMLDialogElement} */
@@ -328,9 +331,9 @@ class TaskDialog {
     for (;;) {
       const plan = await this.task.plan(data);
       checkSteps(plan, reason);
-      const doubts = await doubtsAbout(plan);
+      const [doubts, overlaps] = await Promise.all([doubtsAbout(plan), overlapsOf(plan, data)]);
       if (!this.task.list?.isAheadOfReview) {
-        this.#showPreview(plan, data, doubts);
+        this.#showPreview(plan, data, doubts, overlaps);
         return;
       }
     }
@@ -358,18 +361,26 @@ class TaskDialog {
     this.#complain(preface ? `${preface}\n${message}` : message);
   }
 
-  /** Whether the preview still holds. If not, it is replaced. @param {Plan} plan @param {FormData} data @param {Entry[]} entries of the preview */
-  async #isCurrent(plan, data, entries) {
+  /**
+   * Whether the preview still holds. If not, it is replaced.
+   * @param {Plan} plan @param {FormData} data @param {Entry[]} entries of the preview @param {Overlaps} named in the preview
+   */
+  async #isCurrent(plan, data, entries, named) {
+    if (plan.basis === undefined && bookingsOf(plan).length === 0) {
+      return true;
+    }
     /** @param {Plan} each */
     const basisOf = (each) => JSON.stringify([each.basis, each.doubts]);
     this.#isChecking = true;
     try {
       this.task.list?.draft.checkUnsent(entries);
-      const fresh = await this.task.plan(data);
-      if (basisOf(fresh) === basisOf(plan)) {
+      const overlaps = await overlapsOf(plan, data);
+      const isNamed = overlaps.causes.every((cause) => named.causes.includes(cause));
+      const fresh = plan.basis === undefined && isNamed ? plan : await this.task.plan(data);
+      if (isNamed && basisOf(fresh) === basisOf(plan)) {
         return this.dialog.open;
       }
-      this.#showPreview(fresh, data, await doubtsAbout(fresh));
+      this.#showPreview(fresh, data, await doubtsAbout(fresh), await overlapsOf(fresh, data));
       this.#complain(`${OUT_OF_DATE} Review the new one.`);
     } catch (error) {
       if (error instanceof CallError) {
@@ -384,8 +395,9 @@ class TaskDialog {
     return false;
   }
 
-  /** @param {Plan} plan @param {FormData} data @param {string[]} doubts must be confirmed */
-  #showPreview(plan, data, doubts) {
+  /** The user must confirm both kinds of doubts. @param {Plan} plan @param {FormData} data @param {string[]} ownDoubts @param {Overlaps} overlaps */
+  #showPreview(plan, data, ownDoubts, overlaps) {
+    const doubts = [...overlaps.doubts, ...ownDoubts];
     const audit = {
       actor: textOf(data, "actor"),
       reason: textOf(data, "reason").trim(),
@@ -441,7 +453,7 @@ class TaskDialog {
     this.preview.onsubmit = async (event) => {
       event.preventDefault();
       back.disabled = apply.disabled = true;
-      if (plan.basis === undefined || needsRetry(command) || (await this.#isCurrent(plan, data, entries))) {
+      if (needsRetry(command) || (await this.#isCurrent(plan, data, entries, overlaps))) {
         await this.#sendWith(plan, command, entries);
       }
       back.disabled = apply.disabled = false;

@@ -2,6 +2,7 @@
 import { href } from "../address.js";
 import { CallError, read, readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
+import { readPending } from "../forms/basis.js";
 import { field, fieldRow, radioField, selectField, Slip, textOf, timeOf, trimmedOf } from "../forms/fields.js";
 import { forcing, Shortage } from "../forms/force.js";
 import { gridPart, LineEditor, QuantityGrid } from "../forms/lines.js";
@@ -12,7 +13,6 @@ import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../
 import { newFlag } from "../ledger_version.js";
 import { proposePicks } from "../lots/picking.js";
 import { namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
-import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { mayStock } from "../scope.js";
 import { inWarehouse, warehouseName } from "../warehouse_names.js";
@@ -251,14 +251,9 @@ async function transferNow(transferId) {
   return transfer;
 }
 
-/** The ledger keeps no more. */
-const MAX_PENDING = 1000;
-
 /** A sentence for each command on the transfer that awaits approval. @param {string} transferId @param {AbortSignal} [signal] */
 export async function pendingTexts(transferId, signal) {
-  /** @type {{rows: import('../messages.d.ts').WaitingAdjustment[]}} */
-  const { rows } = await readAll("ListWaitingAdjustments", "adjustments", {}, MAX_PENDING, signal);
-  return rows
+  return (await readPending(signal))
     .filter((waiting) => waiting.transferId === transferId)
     .map(
       ({ command, actor, askedAt, sku, change: by }) =>
@@ -337,6 +332,7 @@ async function planReceipt(transferId, entered) {
       .filter(({ lines }) => lines.length > 0)
       .map((receipt) => ({ method: "ReceiveTransfer", request: { transferId, ...receipt } })),
     basis: JSON.stringify(transfer),
+    warehouse: transfer.toWarehouse,
     doubts: await pendingTexts(transferId),
     words: `Receive ${units}`,
     changes: [

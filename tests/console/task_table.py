@@ -20,7 +20,7 @@ Command = tuple[str, dict[str, Any]]
 
 # What happens if a second user confirms the same preview after the first.
 ASKS = "it says that the preview is out of date, and changes nothing"
-ADDS = "it applies the previewed difference again"
+ADDS = "it asks too, and then applies the previewed difference again"
 STOPS = "it sets a value or ends a request, so the ledger changes nothing more"
 NO_STOCK = "it changes no stock"
 
@@ -162,6 +162,12 @@ class TaskCase(TeamCase):
 
     def reach_preview(self, user: User, task: Task) -> None:
         """Starts on the task's page."""
+        self.fill_form(user, task)
+        if user.page.run("!document.querySelector('dialog form').hidden"):
+            user.press("Continue", "dialog")
+        user.page.wait("document.querySelector('dialog .preview .first').checkVisibility()")
+
+    def fill_form(self, user: User, task: Task) -> None:
         if task.address == COUNT and task.entered:
             user.enter(self.sku)
             user.quantity(f"Quantity of {self.sku}", 1)
@@ -187,6 +193,3 @@ class TaskCase(TeamCase):
             user.enter(self.sku)
         if task.button == "Open count" and user.page.run("document.querySelector('dialog [value=all]').disabled"):
             user.enter(self.sku)
-        if user.page.run("!document.querySelector('dialog form').hidden"):
-            user.press("Continue", "dialog")
-        user.page.wait("document.querySelector('dialog .preview .first').checkVisibility()")

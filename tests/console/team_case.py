@@ -130,6 +130,10 @@ class TeamCase(AccessCase):
     def confirm(self, user: User) -> None:
         user.page.click("dialog .preview .first")
 
+    def is_asked(self, user: User) -> bool:
+        """Whether the preview has a question."""
+        return bool(user.page.run("Boolean(document.querySelector('dialog .preview .doubts'))"))
+
     def apply(self, user: User, notice: str = "") -> None:
         self.confirm(user)
         self.assertIn(notice, user.page.wait("window.notices.shift()"))

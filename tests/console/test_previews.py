@@ -41,6 +41,24 @@ class Previews(TeamCase):
         self.inspect(ann, "receipt-pending")
         self.preview(ann, text, "I have checked")
 
+    def test_a_second_request_names_the_first(self) -> None:
+        ann = self.user("ann")
+        self.stock(120)
+        self.require_approvals()
+        ann.start(f"#/stock/{self.sku}", "Adjust")
+        ann.fill(units=150, reason="FOUND")
+        self.preview(ann, "This needs approval")
+        self.apply(ann, "is pending")
+        ann.press("Adjust")
+        ann.fill(units=150, reason="FOUND")
+        self.preview(ann, f"Already awaiting approval: ann requested +150 of {self.sku} at", "I have checked")
+        self.inspect(ann, "second-request")
+        ann.press("Back", "dialog")
+        ann.choose("Remove")
+        ann.fill(units=3, reason="LOST")
+        self.preview(ann, "120 117")
+        self.apply(ann, "117 on hand now")
+
     def test_a_removal_names_the_damaged_units(self) -> None:
         ann = self.user("ann")
         self.stock(11)

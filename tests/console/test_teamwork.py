@@ -8,6 +8,7 @@ import re
 import sys
 import threading
 import time
+from collections.abc import Callable
 from typing import ClassVar
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
@@ -18,6 +19,8 @@ from team_case import HAMBURG, MUNICH, OUT_OF_DATE, TeamCase
 from user import User
 
 PARTS = ("onHand", "reserved", "confirmed", "damaged", "inspection", "incoming", "blocked")
+# The tasks that book a part of a document, and can therefore book it again.
+IN_PARTS = ("receiveTransfer", "shipOrder", "recordShipment", "returnOrder")
 
 
 class Table(harness.TestCase):
@@ -50,7 +53,6 @@ class EveryTask(TaskCase):
             user.visit(self.filled(task.address), "")
             user.page.settled("0")
             self.reach_preview(user, task)
-        preview = " ".join(bob.page.text("dialog .preview").split())
         untouched = self.state()
         self.apply(ann)
         before, quantities = self.state(), self.quantities()
@@ -58,18 +60,55 @@ class EveryTask(TaskCase):
             self.assertNotEqual(before, untouched)
         self.confirm(bob)
         answer = bob.page.wait("document.querySelector('dialog .told')?.textContent || window.notices.shift()")
-        if task.second == ADDS:
-            self.check_previewed_difference(preview, quantities)
-        else:
-            self.assertEqual(self.state(), before, answer)
-        if task.second == ASKS:
+        self.assertEqual(self.state(), before, answer)
+        if task.second in (ASKS, ADDS):
             self.assertIn(OUT_OF_DATE, answer)
+        if task.second == ADDS:
+            self.check_question(bob)
+            preview = " ".join(bob.page.text("dialog .preview").split())
+            bob.tick("dialog [name=isChecked]")
+            self.apply(bob)
+            self.check_previewed_difference(preview, quantities)
 
-    def test_the_second_user_is_asked_or_gets_the_previewed_difference(self) -> None:
+    def check_question(self, user: User) -> None:
+        named = rf"Since you began this form, ann [a-z ]+ \+?\d of {self.sku} at [\d -]*\d\d:\d\d:\d\d"
+        self.assertRegex(user.page.text("dialog .doubts"), named)
+
+    def check_open_form(self, name: str) -> None:
+        task, ann, bob = TASKS[name], self.user("ann"), self.user("bob")
+        self.give(task)
+        for user in (ann, bob):
+            user.visit(self.filled(task.address), "")
+            user.page.settled("0")
+        self.fill_form(bob, task)
+        self.reach_preview(ann, task)
+        self.assertFalse(self.is_asked(ann))
+        self.apply(ann)
+        before = self.state()
+        if bob.page.run("!document.querySelector('dialog form').hidden"):
+            bob.press("Continue", "dialog")
+        told = "document.querySelector('dialog .told')?.textContent"
+        bob.page.wait(f"{told} || document.querySelector('dialog .preview .first').checkVisibility()")
+        if task.second == ADDS or name in IN_PARTS:
+            self.check_question(bob)
+            self.inspect(bob, f"booked-meanwhile-{name}")
+        if not bob.page.run(told):
+            self.confirm(bob)
+            is_held = "document.querySelector('dialog [name=isChecked]:invalid')"
+            bob.page.wait(f"{told} || {is_held} || window.notices.shift()")
+        self.assertEqual(self.state(), before)
+
+    def check_all(self, check: Callable[[str], None]) -> None:
         for name in (name for name, task in TASKS.items() if task.second != NO_STOCK):
             with self.subTest(name):
-                self.check(name)
+                check(name)
             self.doCleanups()
+
+    def test_a_booking_after_the_preview_is_not_repeated(self) -> None:
+        self.check_all(self.check)
+
+    def test_a_booking_while_the_form_is_open_is_not_repeated(self) -> None:
+        self.check_all(self.check_open_form)
 
     def test_a_plan_for_a_document_cannot_omit_its_basis(self) -> None:
         plan = "{steps: [{method: 'Deduct', request: {orderId: 'o'}}]}"
@@ -97,7 +136,11 @@ class BusySku(TaskCase):
             try:
                 for name in ("adjustStock", "receiveTransfer", "shipOrder"):
                     ann.visit(self.filled(TASKS[name].address), TASKS[name].button)
-                    self.reach_preview(ann, TASKS[name])
+                    self.fill_form(ann, TASKS[name])
+                    opened = self.on_hand()
+                    harness.wait_until(lambda at=opened: self.on_hand() < at, "a sale follows the opening")
+                    self.preview(ann)
+                    self.assertFalse(self.is_asked(ann))
                     previewed = self.on_hand()
                     harness.wait_until(lambda at=previewed: self.on_hand() < at, "a sale follows the preview")
                     self.apply(ann)
@@ -226,7 +269,57 @@ class Documents(TeamCase):
         bob.sees("10 units stay in transit", "dialog .preview")
         self.inspect(bob, "receipt-out-of-date")
         self.assertEqual(self.on_hand(), 10)
+        bob.tick("dialog [name=isChecked]")
         self.apply(bob, "10 still in transit")
+
+    def test_a_kept_list_keeps_its_basis(self) -> None:
+        ann = self.user("ann")
+        self.expect(10)
+        ann.start(f"#/transfer/{self.tag}", "Receive")
+        self.command("ReceiveTransfer", transferId=self.tag, lines=self.lines(4))
+        ann.fill(arrived0=4)
+        ann.press("Close", "dialog")
+        ann.press("Keep for later", "dialog")
+        ann.page.reload()
+        ann.keep_notices()
+        ann.press("Resume")
+        self.preview(ann, f"received 4 of {self.sku} at")
+        ann.tick("dialog [name=isChecked]")
+        self.apply(ann, "2 still in transit")
+        ann.start(f"#/transfer/{self.tag}", "Receive")
+        self.preview(ann, "8 10")
+        self.assertFalse(self.is_asked(ann))
+
+    def test_only_a_booking_that_may_be_the_same_units_is_questioned(self) -> None:
+        ann, mug, other = self.user("ann"), [{"sku": f"{self.tag}-MUG", "quantity": 5}], f"{self.tag}-other"
+        self.stock(20)
+        self.command("ShipTransfer", transferId=self.tag, fromOutside=True, toWarehouse=1, lines=self.lines(9) + mug)
+        self.command("ShipTransfer", transferId=other, fromOutside=True, toWarehouse=1, lines=self.lines(4))
+        ann.start(f"#/transfer/{self.tag}", "Receive")
+        ann.type(f"[aria-label='Arrived: {self.tag}-MUG']", 0)
+        ann.type(f"[aria-label='Arrived: {self.sku}']", 4)
+        self.command("ReceiveTransfer", transferId=self.tag, lines=mug)
+        self.command("ReceiveTransfer", transferId=other)
+        self.command("AdjustStock", sku=self.sku, change=-1, reason="LOST")
+        self.command("DeductNow", orderId=self.tag, lines=self.lines(2))
+        self.command("ReturnOrder", orderId=self.tag, all=True)
+        self.preview(ann, "23 27")
+        self.assertFalse(self.is_asked(ann))
+        self.command("AdjustStock", sku=self.sku, change=4, reason="RECEIVE")
+        self.confirm(ann)
+        ann.sees(f"booked +4 of {self.sku} at", "dialog .doubts")
+        ann.tick("dialog [name=isChecked]")
+        self.command("AdjustStock", sku=self.sku, change=1, reason="RECEIVE")  # a series cannot hold the form up
+        self.apply(ann, "Received 4 units")
+
+    def test_a_loss_is_not_booked_again_with_another_task(self) -> None:
+        ann = self.user("ann")
+        self.stock(20)
+        ann.start(f"#/stock/{self.sku}", "Adjust")
+        ann.choose("Remove")
+        ann.fill(units=2, reason="DAMAGE")
+        self.command("MarkStock", sku=self.sku, quantity=2, discard=True)
+        self.preview(ann, f"wrote off 2 of {self.sku} at", "I have checked")
 
     def test_a_partly_shipped_order_offers_to_cancel_the_rest(self) -> None:
         ann = self.user("ann")
