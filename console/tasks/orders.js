@@ -46,13 +46,17 @@ export const isPartlyShipped = (order) => heldLines(order).length > 0 && returna
 /** Whether the user may date a return back to the sale. @param {Order} order */
 const mayBackdate = ({ lines, channel }) => maySellLines(lines, "") || mayRecord(lines, channel);
 
-/** The shipped units of a confirmed order come back through a return, unless the sale was a mistake. @param {Order} order */
+/**
+ * Shipped units come back through a return: those of a confirmed order, unless the sale was a mistake, and those of any
+ * order whose rest was cancelled or has expired.
+ * @param {Order} order
+ */
 export function canCancel(order) {
   if (returnableLines(order).length === 0) {
     return heldLines(order).length > 0;
   }
-  const isUndoable = mayBackdate(order) && order.lines.every((line) => line.released === 0);
-  return !isPartlyShipped(order) && (!order.confirmedAt || isUndoable);
+  const isSoldWhole = heldLines(order).length + endedLines(order).length === 0;
+  return isSoldWhole && (!order.confirmedAt || mayBackdate(order));
 }
 
 /** The units that a forced shipment can take. @type {Part} */

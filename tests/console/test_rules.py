@@ -253,6 +253,16 @@ class Neighbours(Console):
 class BeforeTheUpgrade(Console):
     options = {"ledger_version": 7}
 
+    def test_an_unconfirmed_order_is_not_cancelled_after_its_rest(self):
+        self.given("SetStock", sku="MUG", on_hand=10)
+        self.given("Reserve", order_id="o", lines=[{"sku": "MUG", "quantity": 10}])
+        self.given("Deduct", order_id="o", lines=[{"sku": "MUG", "quantity": 4}])
+        self.user.start("#/order/o", "Cancel the rest")
+        self.user.fill(reason="NOT_PAID")
+        self.assertEqual(self.submit(), "OK")
+        self.assertFalse(self.open_cancellation("o"))
+        self.assertEqual(levels_of(self.address, "MUG"), {1: Level(6, 6)})
+
     def test_a_retired_level_is_set_only_to_reactivate_it(self):
         for sku in ("A", "B"):
             self.given("SetStock", sku=sku, on_hand=10)

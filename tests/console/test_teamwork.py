@@ -321,10 +321,10 @@ class Documents(TeamCase):
         self.command("MarkStock", sku=self.sku, quantity=2, discard=True)
         self.preview(ann, f"wrote off 2 of {self.sku} at", "I have checked")
 
-    def test_a_partly_shipped_order_offers_to_cancel_the_rest(self) -> None:
+    def check_cancelled_rest(self, *, confirm: bool) -> None:
         ann = self.user("ann")
         self.stock(20)
-        self.command("Reserve", orderId=self.tag, confirm=True, lines=self.lines(5))
+        self.command("Reserve", orderId=self.tag, confirm=confirm, lines=self.lines(5))
         self.command("Deduct", orderId=self.tag, lines=self.lines(2))
         ann.start(f"#/order/{self.tag}", "Cancel the rest")
         self.assertNotIn("Cancel order", ann.buttons())
@@ -335,6 +335,22 @@ class Documents(TeamCase):
         self.assertEqual(self.call("GetStock", sku=self.sku)["stock"]["available"], 18)
         harness.wait_until(lambda: "Cancel the rest" not in ann.buttons(), "the page of the closed order")
         self.assertIn("Take return", ann.buttons())
+        self.assertNotIn("Cancel order", ann.buttons())
+
+    def test_a_partly_shipped_order_offers_to_cancel_the_rest(self) -> None:
+        self.check_cancelled_rest(confirm=True)
+
+    def test_so_does_one_that_was_never_confirmed(self) -> None:
+        self.check_cancelled_rest(confirm=False)
+
+    def test_an_order_whose_rest_has_expired_is_not_cancelled(self) -> None:
+        ann = self.user("ann")
+        self.stock(20)
+        held = {"reserve": {"orderId": self.tag, "ttl": "1s", "lines": self.lines(5)}}
+        shipped = {"deduct": {"orderId": self.tag, "lines": self.lines(2)}}
+        self.call("Execute", atomic=True, requestId=self.tag, commands=[held, shipped])
+        harness.wait_until(lambda: self.call("GetOrder", orderId=self.tag)["order"]["lines"][0]["expired"], "expiry")
+        ann.visit(f"#/order/{self.tag}", "Take return")
         self.assertNotIn("Cancel order", ann.buttons())
 
     def test_a_whole_return_lists_its_lines(self) -> None:
