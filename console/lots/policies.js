@@ -48,8 +48,14 @@ export function lotPolicyFields(stock) {
   return el("details", { open: stock?.hasLots }, el("summary", {}, "Lots and expiry dates"), fields);
 }
 
-/** Leaves out what the user has not edited, so that it cannot undo someone else's change. @param {FormData} data @param {Stock} [shown] */
-export function lotPolicyOf(data, shown) {
+/** @type {Record<string, import('../forms/edits.js').Part>} */
+export const LOT_POLICY_PARTS = {
+  ...Object.fromEntries(PERIODS.map(({ part, label }) => [part, { label, text: durationText }])),
+  lotsRequired: { label: "Lots required" },
+};
+
+/** Leaves out the blank fields. @param {FormData} data */
+export function lotPolicyOf(data) {
   /** @type {LotPolicy} */
   const policy = {};
   for (const { part, label } of PERIODS) {
@@ -57,12 +63,12 @@ export function lotPolicyOf(data, shown) {
     if (days !== undefined && days > MAX_DAYS) {
       throw new Slip(`${label} must be at most ${counted(MAX_DAYS, "day")}.`);
     }
-    if (days !== undefined && days !== (shown && daysOf(shown[part]))) {
+    if (days !== undefined) {
       policy[part] = `${(days * DAY_MS) / 1000}s`;
     }
   }
   const required = textOf(data, "lotsRequired");
-  if (required !== "" && (required === "yes") !== shown?.lotsRequired) {
+  if (required !== "") {
     policy.lotsRequired = required === "yes";
   }
   return policy;

@@ -1,5 +1,6 @@
 // Tasks on a lot: add it, block it, unblock it, correct its date, and write off its units.
 import { el } from "../dom.js";
+import { planEdits } from "../forms/edits.js";
 import { field, hint, quantityField, selectField, Slip, textOf, trimmedOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { levelsNow } from "../tasks/levels.js";
@@ -139,13 +140,14 @@ export function correctDate(shown) {
     async plan(data) {
       const wanted = { expires: "", ...expiryFields(textOf(data, "expires")) };
       const current = (await lotNow(sku, lot)) ?? shown;
-      if (current.expires === wanted.expires) {
-        throw new Slip("There are no changes to save.");
-      }
+      const parts = { expires: { label: "Expiry date" } };
+      const { changes, basis, doubts } = planEdits(parts, { ...shown }, { ...current }, wanted);
       return {
         steps: [{ method: "PutLot", request: { sku, lot, ...wanted } }],
         words: "Save date",
-        changes: [["Expiry date", current.expires || "none", wanted.expires || "none"]],
+        changes,
+        basis,
+        doubts,
         cautions: [
           hasExpired(wanted)
             ? "This date has passed, so the lot cannot be shipped."

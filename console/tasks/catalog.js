@@ -1,5 +1,6 @@
 // Tasks on master data: items and warehouses.
 import { CallError, readNow } from "../calls.js";
+import { planEdits } from "../forms/edits.js";
 import {
   barcodeField,
   checkField,
@@ -17,27 +18,10 @@ import { openTask } from "../forms/task_dialog.js";
 import { hasStock, warehouseName, warehouseNumbers } from "../warehouse_names.js";
 import { nameText } from "../words.js";
 
-/** @typedef {import('../forms/task_dialog.js').Change} Change */
 /** @typedef {import('../messages.d.ts').Item} Item */
 /** @typedef {import('../messages.d.ts').Warehouse} Warehouse */
-/** @typedef {Record<string, unknown>} Values */
 
-/**
- * The fields that the user has edited. The others are not sent, so they cannot undo someone else's change.
- * @param {Record<string, string>} labels by field name
- * @param {Values} shown what the form started with
- * @param {Values} current
- * @param {Values} wanted
- */
-function edits(labels, shown, current, wanted) {
-  const names = Object.keys(labels).filter((name) => wanted[name] !== (shown[name] ?? ""));
-  /** @param {unknown} value */
-  const text = (value) => (typeof value === "boolean" ? (value ? "yes" : "no") : String(value || "none"));
-  return {
-    fields: Object.fromEntries(names.map((name) => [name, wanted[name]])),
-    changes: names.map((name) => /** @type {Change} */ ([labels[name], text(current[name]), text(wanted[name])])),
-  };
-}
+const ITEM_PARTS = { name: { label: "Name" }, barcode: { label: "Barcode" } };
 
 /** @param {string} sku @param {Item | undefined} shown */
 export function editItem(sku, shown) {
@@ -48,13 +32,11 @@ export function editItem(sku, shown) {
       /** @type {import('../messages.d.ts').GetItemResponse} */
       const { item } = await readNow("GetItem", { sku });
       const wanted = { name: textOf(data, "name"), barcode: textOf(data, "barcode").trim() };
-      const { fields, changes } = edits({ name: "Name", barcode: "Barcode" }, { ...shown }, { ...item }, wanted);
-      if (changes.length === 0) {
-        throw new Slip("There are no changes to save.");
-      }
+      const { fields, changes, basis, doubts } = planEdits(ITEM_PARTS, { ...shown }, { ...item }, wanted);
       return {
         steps: [{ method: "PutItem", request: { sku, ...fields } }],
-        doubts: ["barcode" in fields && (await barcodeDoubt(sku, wanted.barcode))],
+        basis,
+        doubts: [...doubts, "barcode" in fields && (await barcodeDoubt(sku, wanted.barcode))],
         words: "Save item",
         changes,
         done: () => [`Item ${nameText(sku)} was saved.`],
@@ -64,13 +46,13 @@ export function editItem(sku, shown) {
 }
 
 const MAX_PROPOSALS = 20;
-const WAREHOUSE_LABELS = {
-  name: "Name",
-  kind: "Kind",
-  address: "Address",
-  contact: "Contact",
-  position: "Position",
-  enabled: "Accepts orders",
+const WAREHOUSE_PARTS = {
+  name: { label: "Name" },
+  kind: { label: "Kind" },
+  address: { label: "Address" },
+  contact: { label: "Contact" },
+  position: { label: "Position" },
+  enabled: { label: "Accepts orders" },
 };
 
 /** @param {Partial<Warehouse>} shown @param {FormData} data @returns {Promise<import('../forms/task_dialog.js').Plan>} */
@@ -81,21 +63,15 @@ async function planWarehouse(shown, data) {
   if (warehouse && shown.warehouse === undefined) {
     throw new Slip(`The number ${number} belongs to ${warehouseName(number)}. Choose another number.`);
   }
-  const texts = Object.keys(WAREHOUSE_LABELS).map((name) => [name, textOf(data, name)]);
+  const texts = Object.keys(WAREHOUSE_PARTS).map((name) => [name, textOf(data, name)]);
   const wanted = { ...Object.fromEntries(texts), enabled: data.has("enabled") };
-  const { fields, changes } = edits(
-    WAREHOUSE_LABELS,
-    { enabled: true, ...shown },
-    { enabled: true, ...warehouse },
-    wanted,
-  );
-  if (changes.length === 0) {
-    throw new Slip("There are no changes to save.");
-  }
+  const [before, current] = [shown, warehouse].map((values) => ({ enabled: true, ...values }));
+  const { fields, changes, doubts } = planEdits(WAREHOUSE_PARTS, before, current, wanted);
   return {
     steps: [{ method: "PutWarehouse", request: { warehouse: number, ...fields } }],
     basis: JSON.stringify(warehouse ?? null),
     doubts: [
+      ...doubts,
       shown.warehouse === undefined &&
         (await hasStock(number)) &&
         `Warehouse ${number} already has stock. This gives that warehouse a name, and does not add another. For a new warehouse, choose another number.`,

@@ -1,10 +1,11 @@
 // Tasks on policies: of one stock level, or of many at once.
 import { hint, optionalQuantityOf, quantityField, quantityOf, Slip } from "../forms/fields.js";
 import { el } from "../dom.js";
+import { planEdits } from "../forms/edits.js";
 import { openTask } from "../forms/task_dialog.js";
-import { lotPolicyDifference, lotPolicyFields, lotPolicyOf } from "../lots/policies.js";
+import { LOT_POLICY_PARTS, lotPolicyDifference, lotPolicyFields, lotPolicyOf } from "../lots/policies.js";
 import { counted, number } from "../words.js";
-import { levelNotice, levelsNow, subject } from "./levels.js";
+import { levelNotice, levelNow, levelsNow, subject } from "./levels.js";
 import { titleOf } from "./stock.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
@@ -85,6 +86,7 @@ export async function planPolicies(wanted, importId) {
 }
 
 const REASONS = ["SEASON", "SUPPLIER", "ADJUST"];
+const PARTS = { ...Object.fromEntries(policyParts.map(({ part, label }) => [part, { label }])), ...LOT_POLICY_PARTS };
 
 /** @param {Stock} stock */
 export function editPolicy(stock) {
@@ -95,11 +97,12 @@ export function editPolicy(stock) {
       lotPolicyFields(stock),
     ],
     reasons: REASONS,
-    plan: (data) => {
-      const policy = Object.fromEntries(policyParts.map(({ part, label }) => [part, quantityOf(data, part, label)]));
-      return planPolicies([
-        { sku: stock.sku, warehouse: stock.warehouse, policy: { ...policy, ...lotPolicyOf(data, stock) } },
-      ]);
+    async plan(data) {
+      const key = { sku: stock.sku, warehouse: stock.warehouse };
+      const quantities = policyParts.map(({ part, label }) => [part, quantityOf(data, part, label)]);
+      const wanted = { ...Object.fromEntries(quantities), ...lotPolicyOf(data) };
+      const { fields, basis, doubts } = planEdits(PARTS, { ...stock }, { ...(await levelNow(key)) }, wanted);
+      return { ...(await planPolicies([{ ...key, policy: fields }])), basis, doubts };
     },
   });
 }

@@ -1,16 +1,18 @@
 // Tasks on pools of warehouses: put and remove.
 import { readNow } from "../calls.js";
+import { planEdits } from "../forms/edits.js";
 import { field, hint, Slip, textOf, trimmedOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { readAll } from "../paging.js";
-import { warehouseName, warehouseNumber } from "../warehouse_names.js";
-import { nameText } from "../words.js";
+import { hasStock, importableName, warehouseName, warehouseNumber, warehouseNumbers } from "../warehouse_names.js";
+import { nameText, someOf } from "../words.js";
 
 /** @typedef {import('../messages.d.ts').Pool} Pool */
 
 const MAX_POOLS = 10000;
 const MAX_WAREHOUSES = 256;
-const MAX_LIST_LENGTH = 16384;
+const MAX_LIST_LENGTH = 65536;
+const MAX_HINTED = 10;
 
 /** @param {AbortSignal} [signal] @returns {Promise<Pool[]>} */
 export async function readPools(signal) {
@@ -26,8 +28,16 @@ async function poolNow(name) {
 /** @param {number[] | undefined} warehouses */
 export const membersText = (warehouses) => warehouses?.map((each) => warehouseName(each)).join(", ") ?? "none";
 
-/** @param {string} typed names or numbers, separated by commas */
-async function membersOf(typed) {
+const PARTS = { warehouses: { label: "Warehouses", text: membersText } };
+
+/** The name if membersOf finds the warehouse by it, or else the number. @param {number} warehouse */
+function listedName(warehouse) {
+  const name = String(importableName(warehouse));
+  return name.includes(",") || name !== name.trim() ? String(warehouse) : name;
+}
+
+/** @param {string} typed names or numbers, separated by commas @param {number[]} earlier members, which may stay */
+async function membersOf(typed, earlier) {
   const texts = typed
     .split(",")
     .map((text) => text.trim())
@@ -42,6 +52,9 @@ async function membersOf(typed) {
     if (members.includes(warehouse)) {
       throw new Slip(`${warehouseName(warehouse)} is listed twice.`);
     }
+    if (![...earlier, ...warehouseNumbers()].includes(warehouse) && !(await hasStock(warehouse))) {
+      throw new Slip(`Warehouse ${warehouse} is not registered, and has no stock. Check the number, or add it first.`);
+    }
     members.push(warehouse);
   }
   return members;
@@ -53,26 +66,33 @@ export function editPool(shown) {
     required: true,
     autofocus: shown !== undefined,
     maxlength: MAX_LIST_LENGTH,
-    value: shown?.warehouses.join(", "),
+    value: shown?.warehouses.map(listedName).join(", "),
   };
+  const choices = someOf(warehouseNumbers().map(listedName), MAX_HINTED);
+  const about = `Names or numbers in order of preference, separated by commas.${choices && ` Choose from: ${choices}`}`;
   openTask({
     title: shown ? `Edit pool ${nameText(shown.pool)}` : "Add pool",
     fields: [
       !shown && field("Name", "pool", { required: true, autofocus: true, autocapitalize: "off" }),
-      field("Warehouses", "warehouses", list, hint("Names or numbers in order of preference, separated by commas.")),
+      field("Warehouses", "warehouses", list, hint(about)),
     ],
     async plan(data) {
       const pool = shown?.pool ?? trimmedOf(data, "pool", "Name");
-      const warehouses = await membersOf(textOf(data, "warehouses"));
+      const warehouses = await membersOf(textOf(data, "warehouses"), shown?.warehouses ?? []);
       const current = await poolNow(pool);
       if (current && !shown) {
         throw new Slip(`The pool ${nameText(pool)} already exists. Edit it, or choose another name.`);
       }
+      if (shown && !current) {
+        throw new Slip("This pool no longer exists.");
+      }
+      const { changes, basis, doubts } = planEdits(PARTS, { ...shown }, { ...current }, { warehouses });
       return {
         steps: [{ method: "PutPool", request: { pool, warehouses } }],
-        basis: membersText(current?.warehouses),
+        basis,
+        doubts,
         words: "Save pool",
-        changes: [["Warehouses", membersText(current?.warehouses), membersText(warehouses)]],
+        changes,
         done: () => [`Pool ${nameText(pool)} was saved.`],
       };
     },

@@ -1,5 +1,6 @@
 // Tasks on the quotas of a stock level: put and remove.
 import { readNow } from "../calls.js";
+import { planEdits } from "../forms/edits.js";
 import {
   field,
   fieldRow,
@@ -17,7 +18,7 @@ import { ledgerNow } from "../live.js";
 import { readAll } from "../paging.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText, number, timeText } from "../words.js";
-import { levelNotice } from "./levels.js";
+import { levelNotice, levelNow } from "./levels.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
 /** @typedef {import('../messages.d.ts').Quota} Quota */
@@ -100,25 +101,74 @@ function timeField(label, name, when, about) {
   );
 }
 
-/** @param {FormData} data @returns {Terms} */
-function termsOf(data) {
-  const [startsAt, endsAt] = [timeOf(data, "startsAt"), timeOf(data, "endsAt")];
+/** @param {string | undefined} when */
+const optionalTime = (when) => (when ? timeText(when) : "");
+
+const PARTS = {
+  quantity: { label: "Quantity" },
+  priority: { label: "Priority" },
+  startsAt: { label: "From", text: optionalTime },
+  endsAt: { label: "Until", text: optionalTime },
+  limit: { label: "The channel can take", text: (/** @type {keyof LIMITS} */ limit) => LIMITS[limit] },
+};
+
+/** The values of the form's fields. @param {Quota} quota */
+function valuesOf(quota) {
+  const { quantity, priority, startsAt, endsAt } = quota;
+  return { quantity, priority, startsAt, endsAt, limit: limitOf(quota) };
+}
+
+/**
+ * PutQuota replaces all terms, so those that the user has not edited are sent with their current values.
+ * @param {FormData} data @param {Quota | undefined} shown @param {Quota | undefined} current
+ * @returns {{terms: Terms, doubts?: string[]}}
+ */
+function termsOf(data, shown, current) {
+  const wanted = {
+    quantity: quantityOf(data, "quantity", "Quantity"),
+    priority: quantityOf(data, "priority", "Priority"),
+    startsAt: timeOf(data, "startsAt"),
+    endsAt: timeOf(data, "endsAt"),
+    limit: textOf(data, "limit"),
+  };
+  const edits = shown && current && planEdits(PARTS, valuesOf(shown), valuesOf(current), wanted);
+  const { limit, ...values } = edits ? { ...valuesOf(current), ...edits.fields } : wanted;
+  const { startsAt, endsAt } = values;
   if (endsAt && Date.parse(endsAt) <= Math.max(ledgerNow(), startsAt ? Date.parse(startsAt) : 0)) {
     throw new Slip("Until must be in the future, and later than From.");
   }
-  return {
-    quantity: quantityOf(data, "quantity", "Quantity"),
-    priority: quantityOf(data, "priority", "Priority"),
-    startsAt,
-    endsAt,
-    cap: textOf(data, "limit") === "cap",
-    borrow: textOf(data, "limit") === "borrow",
-  };
+  return { terms: { ...values, cap: limit === "cap", borrow: limit === "borrow" }, doubts: edits?.doubts };
 }
 
-/** @param {Key} key @param {string} channel @param {Terms} terms @returns {Promise<Plan>} */
-async function planQuota({ sku, warehouse }, channel, terms) {
-  const current = await quotaNow({ sku, warehouse }, channel);
+/** Throws a Slip if the channel has a quota, or the stock level can take no other. @param {Key} key @param {string} channel @param {Quota[]} quotas */
+async function checkNewQuota(key, channel, quotas) {
+  const existing = quotas.find((quota) => quota.channel === channel);
+  if (existing) {
+    throw new Slip(
+      `The channel ${nameText(channel)} already has a quota of ${number(existing.quantity)} here. Edit it, or enter another channel.`,
+    );
+  }
+  if (quotas.length >= MAX_QUOTAS) {
+    throw new Slip(`This stock level already has ${MAX_QUOTAS} quotas. Remove one first.`);
+  }
+  const stock = await levelNow(key);
+  if (stock && stock.backorderLimit + stock.backordered > 0) {
+    throw new Slip(
+      "A stock level with backorders cannot have quotas. Set its backorder limit to 0, and wait until its backorders are filled.",
+    );
+  }
+}
+
+/** @param {Key} key @param {string} channel @param {FormData} data @param {Quota} [shown] @returns {Promise<Plan>} */
+async function planQuota({ sku, warehouse }, channel, data, shown) {
+  const quotas = await quotasNow({ sku, warehouse });
+  const current = quotas.find((quota) => quota.channel === channel);
+  if (!shown) {
+    await checkNewQuota({ sku, warehouse }, channel, quotas);
+  } else if (!current) {
+    throw new Slip("This quota no longer exists.");
+  }
+  const { terms, doubts } = termsOf(data, shown, current);
   const changes = changesOf(current, terms);
   const startsLater = Date.parse(terms.startsAt ?? "") > ledgerNow();
   const keepsUsed = current?.active && !startsLater;
@@ -126,6 +176,7 @@ async function planQuota({ sku, warehouse }, channel, terms) {
   return {
     steps: [{ method: "PutQuota", request: { sku, warehouse, channel, ...terms } }],
     basis: JSON.stringify(changes),
+    doubts,
     words: `Save quota for ${nameText(channel)}`,
     changes,
     cautions: [
@@ -160,7 +211,7 @@ export function editQuota(key, shown) {
     ],
     reasons: REASONS,
     reason: "CAMPAIGN",
-    plan: async (data) => planQuota(key, shown?.channel ?? trimmedOf(data, "channel", "Channel"), termsOf(data)),
+    plan: async (data) => planQuota(key, shown?.channel ?? trimmedOf(data, "channel", "Channel"), data, shown),
   });
 }
 

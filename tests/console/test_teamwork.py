@@ -318,7 +318,7 @@ class Documents(TeamCase):
         ann.start(f"#/stock/{self.sku}", "Adjust")
         ann.choose("Remove")
         ann.fill(units=2, reason="DAMAGE")
-        self.command("MarkStock", sku=self.sku, quantity=2, discard=True)
+        self.command("MarkStock", sku=self.sku, quantity=2, fromCondition="SELLABLE", discard=True)
         self.preview(ann, f"wrote off 2 of {self.sku} at", "I have checked")
 
     def check_cancelled_rest(self, *, confirm: bool) -> None:
@@ -385,6 +385,93 @@ class Documents(TeamCase):
         ann.fill(reason="LOST")
         self.preview(ann)
         self.apply(ann, "13 on hand now")
+
+
+class Settings(TeamCase):
+    """Another user changes a record while its form is open."""
+
+    def test_a_policy(self) -> None:
+        ann = self.user("ann")
+        self.stock(20)
+        ann.start(f"#/stock/{self.sku}", "Edit policy")
+        self.command("SetPolicy", sku=self.sku, safetyStock=3, minShelfLife="86400s")
+        ann.fill(reason="SEASON")
+        self.is_told(ann, "There are no changes to save")
+        ann.fill(lowStockThreshold=5)
+        self.preview(ann, "0 5")
+        self.assertFalse(self.is_asked(ann))
+        self.command("SetPolicy", sku=self.sku, lowStockThreshold=7)
+        self.confirm(ann)
+        ann.sees("someone changed “Low-stock threshold” from 0 to 7", "dialog .doubts")
+        self.inspect(ann, "policy-changed")
+        ann.tick("dialog [name=isChecked]")
+        self.apply(ann)
+        stock = self.call("GetStock", sku=self.sku)["stock"]
+        self.assertEqual((stock["lowStockThreshold"], stock["safetyStock"], stock["minShelfLife"]), (5, 3, "86400s"))
+
+    def test_a_quota(self) -> None:
+        ann, quota = self.user("ann"), {"sku": self.sku, "channel": "app", "endsAt": "2090-01-01T00:00:00.500Z"}
+        self.stock(20)
+        self.command("PutQuota", quantity=3, **quota)
+        ann.visit(f"#/stock/{self.sku}", "Quotas")
+        ann.press("Edit", "table[aria-label^=Quotas]")
+        self.command("PutQuota", quantity=8, cap=True, **quota)
+        ann.fill(priority=2)
+        self.preview(ann, "Quantity 8 8")
+        self.inspect(ann, "quota-changed")
+        self.apply(ann, "was saved")
+        ann.pick("Add quota")
+        ann.fill(channel="app", quantity=1)
+        self.is_told(ann, "The channel app already has a quota of 8")
+        self.inspect(ann, "quota-exists")
+        (now,) = self.call("ListQuotas", sku=self.sku)["quotas"]
+        self.assertEqual((now["quantity"], now["priority"], now["cap"], now["endsAt"]), (8, 2, True, quota["endsAt"]))
+
+    def test_a_pool(self) -> None:
+        ann = self.user("ann")
+        self.command("PutPool", pool=self.tag, warehouses=[HAMBURG, 77])
+        ann.visit("#/warehouses", self.tag)
+        ann.press("Edit", "table[aria-label=Pools]")
+        self.assertEqual(ann.page.wait("document.querySelector('dialog [name=warehouses]').value"), "Hamburg, 77")
+        self.inspect(ann, "pool")
+        self.command("PutPool", pool=self.tag, warehouses=[HAMBURG, MUNICH])
+        self.is_told(ann, "There are no changes to save")
+        ann.fill(warehouses="Hamburg, 78")
+        self.is_told(ann, "Warehouse 78 is not registered")
+        ann.fill(warehouses="77, Hamburg")
+        self.preview(ann, "from Hamburg, Warehouse 77 to Hamburg, Munich")
+        self.inspect(ann, "pool-changed")
+
+    def test_an_item_and_a_warehouse(self) -> None:
+        ann = self.user("ann")
+        self.stock(20)
+        ann.start(f"#/stock/{self.sku}", "Edit item")
+        self.command("PutItem", sku=self.sku, name="Kettle", barcode="4006381333931")
+        ann.fill(name="Teapot")
+        self.preview(ann, "changed “Name” from none to Kettle")
+        self.inspect(ann, "item-changed")
+        ann.tick("dialog [name=isChecked]")
+        self.apply(ann, "was saved")
+        item = self.call("GetItem", sku=self.sku)["item"]
+        self.assertEqual((item["name"], item["barcode"]), ("Teapot", "4006381333931"))
+        ann.visit("#/warehouses", "Munich")
+        ann.press("Edit", "table[aria-label=Warehouses] tbody tr:last-child")
+        self.command("PutWarehouse", warehouse=MUNICH, contact="Bob")
+        ann.fill(address="Marienplatz")
+        self.preview(ann)
+        self.apply(ann, "was saved")
+        warehouse = self.call("GetWarehouse", warehouse=MUNICH)["warehouse"]
+        self.assertEqual((warehouse["address"], warehouse["contact"]), ("Marienplatz", "Bob"))
+
+    def test_the_date_of_a_lot(self) -> None:
+        ann = self.user("ann")
+        self.command("SetStock", sku=self.sku, onHand=4, lots=[{"lot": "L1", "quantity": 4}])
+        ann.start(f"#/lot/{self.sku}/L1", "Correct date")
+        self.command("PutLot", sku=self.sku, lot="L1", expires="2090-01-01")
+        self.is_told(ann, "There are no changes to save")
+        ann.page.locate("dialog [name=expires]").fill("2091-01-01")
+        self.preview(ann, "from none to 2090-01-01")
+        self.inspect(ann, "date-changed")
 
 
 class UnnamedWarehouse(TeamCase):
