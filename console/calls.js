@@ -2,7 +2,7 @@
 //
 // Both speak the Connect protocol with JSON: a verdict of the ledger travels in a 200, and everything else is a CallError.
 
-import { hasEnded, logIn, ownName } from './session.js';
+import { addRestartReason, hasEnded, logIn, ownName } from './session.js';
 
 /** @typedef {import('./messages.d.ts').CommandResult} CommandResult */
 /** @typedef {import('./messages.d.ts').Read} Read */
@@ -53,6 +53,9 @@ function plainMessage(message) {
     .replace(/^since and until must be after 1970.*/, 'the dates must be after 1970');
 }
 
+/** A node speaks of one attempt. Only the console knows whether an earlier one may have been executed. @param {string} message */
+const causeIn = (message) => plainMessage(message).replace(/[;:] nothing was executed(, try again( later)?$)?/, '');
+
 /**
  * Of an answer that is none of the method's. Proxies may write errors as nodes do: only a node's have its mark.
  * @param {Response} response
@@ -60,7 +63,7 @@ function plainMessage(message) {
  */
 export function failureOf(response, body) {
   return isFailure(body)
-    ? new CallError(body.code, plainMessage(body.message || body.code), response.headers.has('holdfast-node'))
+    ? new CallError(body.code, causeIn(body.message || body.code), response.headers.has('holdfast-node'))
     : new CallError('unknown', `a proxy returned HTTP status ${response.status}`, false);
 }
 
@@ -69,9 +72,10 @@ export function failureOf(response, body) {
  * @param {object} request
  * @param {number} timeoutMs
  * @param {AbortSignal} [signal]
+ * @param {boolean} [isCommand] its refusal is thrown even if the session has ended, so that it is not kept for a retry
  * @returns {Promise<any>}
  */
-async function call(method, request, timeoutMs, signal) {
+async function call(method, request, timeoutMs, signal, isCommand = false) {
   if (hasEnded()) {
     return NEVER;
   }
@@ -102,11 +106,12 @@ async function call(method, request, timeoutMs, signal) {
   if (response.status === 401) {
     logIn();
   }
-  if (hasEnded()) {
+  const failure = !response.ok || body === null ? failureOf(response, body) : undefined;
+  if (hasEnded() && !(isCommand && failure?.isPassing === false)) {
     return NEVER;
   }
-  if (!response.ok || body === null) {
-    throw failureOf(response, body);
+  if (failure) {
+    throw failure;
   }
   return body;
 }
@@ -252,12 +257,23 @@ async function attempt(command) {
   const request = command.sent ? { ...command.request, resent: true } : command.request;
   command.sent = true;
   keep({ ...command, inDoubt: true }); // a reload loses the reply
-  const reply = await call(`Ledger/${command.method}`, request, ATTEMPT_TIMEOUT_MS);
+  const reply = await call(`Ledger/${command.method}`, request, ATTEMPT_TIMEOUT_MS, undefined, true);
   const plain = (/** @type {CommandResult} */ each) => ({ ...each, message: plainMessage(each.message) });
   const result = command.method === 'Execute' ? outcomeOf(command, reply.results.map(plain)) : plain(reply);
   catchUp(result);
   forget(command);
   return result;
+}
+
+/** Whether a command without a verdict may have changed the ledger. @param {Command} command */
+export const needsRetry = (command) => command.inDoubt || command.isPartial;
+
+/** @param {Command} command whose last attempt has failed */
+function forgetIfRefused(command) {
+  if (!needsRetry(command.origin ?? command)) {
+    forget(command);
+    addRestartReason('Your last change was not applied.');
+  }
 }
 
 /**
@@ -278,6 +294,7 @@ async function sendPart(command, onWait) {
       command.inDoubt ||= !error.changedNothing;
       keep(command);
       if (!error.isPassing || Date.now() + pauseMs > until) {
+        forgetIfRefused(command);
         throw error;
       }
       onWait(error);

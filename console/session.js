@@ -54,6 +54,13 @@ export function restart(reason, address = '/') {
 /** The node wants a login, or a new one. Workers have no page for it: their tabs ask too. */
 export const logIn = () => restart('Log in to continue.', `/login${location.hash}`);
 
+/** Adds a sentence to the reason, if the page is restarting. @param {string} text */
+export function addRestartReason(text) {
+  if (isCleared) {
+    sessionStorage.setItem(REASON_KEY, `${sessionStorage.getItem(REASON_KEY) ?? ''} ${text}`.trim());
+  }
+}
+
 /** Returns the reason for the last restart, once. */
 export function takeRestartReason() {
   const reason = sessionStorage.getItem(REASON_KEY) ?? '';

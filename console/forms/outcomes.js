@@ -1,6 +1,6 @@
 // What becomes of a command after its preview: the messages for each outcome, and the retry of one without a reply.
 import { href } from "../address.js";
-import { CallError, forget, send, unanswered } from "../calls.js";
+import { CallError, forget, needsRetry, send, unanswered } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { sendRenewed } from "../imports/basis.js";
 import { tell, warn } from "../notices.js";
@@ -15,6 +15,7 @@ import { renewBasis } from "./basis.js";
 
 const MAX_FAILED_LINES_SHOWN = 5;
 const RESEND_SCANS_MS = 2000;
+const MAY_BE_APPLIED = "It may have been applied. Check the history before you send it again.";
 
 /** Called whenever the ledger has answered a command. */
 export let onChanged = () => {};
@@ -23,9 +24,6 @@ export let onChanged = () => {};
 export function whenChanged(listener) {
   onChanged = listener;
 }
-
-/** Whether a command without a verdict may have changed the ledger. @param {Command} command */
-export const needsRetry = (command) => command.inDoubt || command.isPartial;
 
 /** @param {CallError} error @param {Command} command */
 export function failureText(error, command) {
@@ -39,6 +37,9 @@ export function failureText(error, command) {
 
 /** @param {Outcome} outcome */
 export function refusalText({ verdict, message, failedLines }) {
+  if (verdict === "REQUEST_EXPIRED") {
+    return `This change is too old to be confirmed: ${message}. ${MAY_BE_APPLIED}`;
+  }
   if (verdict === "LOT_REQUIRED" && failedLines.length > 0) {
     return `${nameText(failedLines[0].sku)} requires a lot for every unit. Scan the label, or enter the lot.`;
   }
@@ -109,7 +110,7 @@ export function askAboutExpired(command) {
 
 /** Offers to retry a command that got no reply. One with scans is retried without asking. @param {Command} command @param {Plan} [plan] lost in a reload */
 export function offerAgain(command, plan) {
-  const status = el("span", {}, "This change could not be confirmed.");
+  const status = el("span", {}, needsRetry(command) ? "This change could not be confirmed." : "This was not applied.");
   const again = el("button", { type: "button", onclick: () => retry() }, "Retry");
   let timer = 0;
   const dismiss = () => {
@@ -146,7 +147,7 @@ export function offerAgain(command, plan) {
         const warnings = warningsOf(outcome);
         const notify = isComplete && warnings.length === 0 ? tell : warn;
         const isUnknown = outcome.verdict === "REQUEST_EXPIRED";
-        const advice = isUnknown && " It may have been applied. Check the history before you send it again.";
+        const advice = isUnknown && ` ${MAY_BE_APPLIED}`;
         notify(el("strong", {}, command.words), `: ${outcome.message}.`, advice, ...warnings);
       }
       onChanged();

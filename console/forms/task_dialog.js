@@ -5,7 +5,7 @@
 // the form. A command that gets no reply is offered again in a notification, even after a reload.
 //
 // While a dialog is open, it gets all scans. The entries of its list go with the command, and return if that is refused.
-import { CallError, forget, newCommand } from "../calls.js";
+import { CallError, needsRetry, newCommand } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { requireLedgerVersion, versionRefusal } from "../ledger_version.js";
 import { health, ledgerNow } from "../live.js";
@@ -13,7 +13,7 @@ import { warn } from "../notices.js";
 import { offerToPage, takeScans } from "../scanning/scanner.js";
 import { resumeForm, storeForm } from "../scanning/stored_form.js";
 import { showReminders, unsentText } from "../scanning/unsent.js";
-import { ownName, userName } from "../session.js";
+import { hasEnded, ownName, userName } from "../session.js";
 import { counted, nameText } from "../words.js";
 import { basisField, bookingsOf, overlapsOf } from "./basis.js";
 import { checkField, field, fieldRow, Question, Slip, textOf, trimmedOf, wordField } from "./fields.js";
@@ -25,7 +25,6 @@ import {
   finish,
   hasExpiredScans,
   isAccepted,
-  needsRetry,
   offerAgain,
   onChanged,
   refusalText,
@@ -275,10 +274,8 @@ class TaskDialog {
 
   /** Hands an unanswered command over to a notification. */
   #leave() {
-    if (this.#unanswered && needsRetry(this.#unanswered.command)) {
+    if (this.#unanswered && needsRetry(this.#unanswered.command) && !hasEnded()) {
       offerAgain(this.#unanswered.command, this.#unanswered.plan);
-    } else if (this.#unanswered) {
-      forget(this.#unanswered.command);
     }
     this.#unanswered = null;
   }
@@ -558,7 +555,7 @@ class TaskDialog {
   #fail(text, command) {
     if (this.dialog.open) {
       this.#complain(text);
-    } else if (this.#unanswered === null || !needsRetry(command)) {
+    } else if (!hasEnded() && (this.#unanswered === null || !needsRetry(command))) {
       warn(el("strong", {}, command.words), ` ${text}`);
     }
   }

@@ -60,6 +60,58 @@ class SharedBrowser(TeamCase):
         row = self.call("ListHistory", sku=self.sku, newestFirst=True)["rows"][0]
         self.assertEqual((row["actor"], row["onHandAfter"]), ("amy", 15))
 
+    def begin_adjustment(self, name: str) -> User:
+        self.stock(10)
+        user = self.begin(name, Grant(role=Grant.STOCK))
+        user.start(f"#/stock/{self.sku}", "Adjust")
+        user.fill(units=5, reason="FOUND")
+        self.preview(user)
+        return user
+
+    def test_no_text_denies_a_change_that_is_in_doubt(self) -> None:
+        user = self.begin_adjustment("dot")
+        lost = {"code": "unavailable", "message": "leadership was lost; nothing was executed, try again"}
+        replaced = {"code": "failed_precondition", "message": "it was replaced; nothing was executed. Stop this node"}
+        reply = {**REFUSAL, "json": lost}
+        user.page.tab.route("**/AdjustStock", lambda route: route.fulfill(**reply))
+        user.page.lose_replies(["AdjustStock"], lambda _: True, times=1)
+        self.confirm(user)
+        user.sees("Request failed: leadership was lost. Retrying", "dialog .told")
+        reply["json"] = replaced
+        user.sees("could not be confirmed: it was replaced. Stop this node. It is safe to retry", "dialog .told")
+        self.inspect(user, "in-doubt")
+        user.page.tab.unroute("**/AdjustStock")
+        self.confirm(user)
+        user.sees("applied only once", "#notices")
+        self.assertEqual(self.on_hand(), 15)
+
+    def check_refusal_is_forgotten(self, user: User, name: str) -> None:
+        """Starts at the login page."""
+        self.set_user(name, Grant(role=Grant.STOCK))
+        self.log_in(user, name)
+        self.assertEqual(user.page.settled("document.querySelector('#notices').textContent"), "")
+        self.assertEqual(self.on_hand(), 10)
+
+    def test_a_change_that_is_refused_for_its_role_is_forgotten(self) -> None:
+        user = self.begin_adjustment("ray")
+        user.page.tab.route("**/AdjustStock", lambda route: (self.set_user("ray"), route.continue_()))
+        self.confirm(user)
+        user.sees("Your roles no longer allow the console", "#outcome")
+        self.check_refusal_is_forgotten(user, "ray")
+
+    def test_a_change_that_is_refused_for_its_token_is_forgotten(self) -> None:
+        user = self.begin_adjustment("tia")
+
+        def send_without_token(route: Any) -> None:
+            refusal = route.fetch(headers={**route.request.headers, "authorization": "Bearer unknown"})
+            self.assertEqual(refusal.status, 401)
+            route.fulfill(response=refusal)
+
+        user.page.tab.route("**/AdjustStock", send_without_token)
+        self.confirm(user)
+        user.sees("Log in to continue. Your last change was not applied.", "#outcome")
+        self.check_refusal_is_forgotten(user, "tia")
+
     def test_a_logout_while_the_node_is_down_ends_the_session(self) -> None:
         node = self.cluster.nodes[0]
         home = f"http://{node.client_address}/"
