@@ -3,6 +3,10 @@ import { byId, fill } from './dom.js';
 import { finishLogout, takeRestartReason } from './session.js';
 
 const NO_RESPONSE = 'The node is not responding. Try again.';
+const REFUSALS = new Map([
+  [401, 'This token is invalid, expired or revoked.'],
+  [403, 'This token is valid, but its user has no role that allows the console. Ask an administrator for one, such as read.'],
+]);
 
 const form = /** @type {HTMLFormElement} */ (byId('login'));
 const outcome = byId('outcome');
@@ -31,7 +35,7 @@ async function logIn(token) {
         ? ''
         : 'The login cookie was not stored. Allow cookies for this site, and use HTTPS if the node does. Also check that access control is on, and that no proxy removes cookies.';
     }
-    return response.status === 401 ? 'This token is invalid, expired or revoked.' : `Login failed with HTTP status ${response.status}. Try again.`;
+    return REFUSALS.get(response.status) ?? `Login failed with HTTP status ${response.status}. Try again.`;
   } catch {
     return NO_RESPONSE;
   }

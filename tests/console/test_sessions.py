@@ -35,6 +35,16 @@ class SharedBrowser(TeamCase):
         user = self.begin("lou", Grant(role=Grant.READ), address=f"#/stock/{self.sku}")
         user.sees("On hand 12")
 
+    def test_a_login_without_roles_says_so(self) -> None:
+        self.set_user("nil")
+        user = self.open_browser()
+        self.addCleanup(user.page.tab.context.close)
+        user.page.wait("document.querySelector('#login') && !document.querySelector('#unloaded')")
+        user.type("input[name=token]", self.add_token("nil"))
+        user.page.press("Enter")
+        user.sees("its user has no role that allows the console", "#outcome")
+        self.inspect(user, "login-without-roles")
+
     def test_an_unconfirmed_change_stays_with_its_user(self) -> None:
         self.stock(10)
         self.set_user("bea", Grant(role=Grant.STOCK))
