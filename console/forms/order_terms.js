@@ -21,6 +21,8 @@ import {
 /** @typedef {import('./task_dialog.js').Change} Change */
 
 const MAX_KEY_LENGTH = 128;
+const MAX_LIMIT_YEARS = 10;
+const YEAR_MS = 366 * 86400000;
 
 /** @type {Record<string, string>} */
 const FILLS = {
@@ -85,6 +87,9 @@ function limitsOf(data) {
   }
   if (Date.parse(until) <= ledgerNow()) {
     throw new Slip("The end of the purchase limit is in the past. Enter a later time.");
+  }
+  if (Date.parse(until) > ledgerNow() + MAX_LIMIT_YEARS * YEAR_MS) {
+    throw new Slip(`The end of the purchase limit is more than ${MAX_LIMIT_YEARS} years ahead. Enter an earlier time.`);
   }
   return [{ key, maximum: positiveQuantityOf(data, "limitMaximum", "Maximum units"), until, sku: "" }];
 }

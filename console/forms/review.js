@@ -106,11 +106,16 @@ export async function doubtsAbout(plan) {
   return [await largeQuantities(plan), ...(plan.doubts ?? [])].flatMap((text) => text || []);
 }
 
-/** `limit` is 0 unless large changes wait for approval, and `maximum` is 0 unless they are refused. */
-export async function approvalRules() {
+/** The ledger's settings by name. Durations are in milliseconds. */
+export async function readSettings() {
   /** @type {import('../messages.d.ts').GetSettingsResponse} */
   const { settings } = await read("GetSettings", {});
-  const values = new Map(settings.map(({ name, value }) => [name, Number(value)]));
+  return new Map(settings.map(({ name, value }) => [name, Number(value)]));
+}
+
+/** `limit` is 0 unless large changes wait for approval, and `maximum` is 0 unless they are refused. */
+export async function approvalRules() {
+  const values = await readSettings();
   const [largest, waits] = [values.get("largest_adjustment") ?? 0, values.get("larger_adjustments_wait")];
   return {
     limit: waits ? largest : 0,

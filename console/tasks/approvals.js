@@ -7,7 +7,7 @@ import { warn } from "../notices.js";
 import { mayStock } from "../scope.js";
 import { userName } from "../session.js";
 import { change, counted, name, nameText, number, word } from "../words.js";
-import { keyText, levelNotice, levelNow, levelsNow, onHandAfter, shift, subject } from "./levels.js";
+import { keyText, levelNotice, levelNow, levelsNow, onHandAfter, onHandText, shift, subject } from "./levels.js";
 import { availableWith, sellableWith, titleOf } from "./stock.js";
 import { markUndone, previewUndo } from "./undo.js";
 
@@ -73,7 +73,29 @@ export function commandLabel(waiting) {
     : commandText(waiting);
 }
 
-/** @param {WaitingAdjustment} waiting @returns {Promise<Pick<Plan, 'changes' | 'cautions'>>} */
+/**
+ * Says that the stock level lacks the units for a removal. The user may still try, because the ledger does not report
+ * when a pending removal occurred, and one that a count has already included needs no units.
+ * @param {WaitingAdjustment} waiting @param {import('../messages.d.ts').Stock | undefined} stock
+ * @param {number} [earlier] the change by the approvals that precede it
+ */
+function shortageDoubt(waiting, stock, earlier = 0) {
+  const { sku, change: by, command, force, lots } = waiting;
+  const isWriteOff = command === "mark_stock";
+  if (!stock || by >= 0 || !(isWriteOff || (isOnHandChange(waiting) && !force)) || mayBeLotChange(waiting, stock)) {
+    return false;
+  }
+  // A write-off may take units in any condition. A set must only leave the reserved ones.
+  const free = stock.sellable - stock.reserved + (lots.length > 0 ? stock.blocked : 0);
+  const units = Math.max(0, (isWriteOff ? stock.onHand : free) + earlier);
+  return (
+    -by > units &&
+    !(waiting.set && stock.reserved === 0) &&
+    `Expect a refusal of ${change(by)} for ${nameText(sku)}: only ${number(units)} can be removed. It has ${onHandText(stock, stock.reserved)}. Reject the request, or correct the stock first.`
+  );
+}
+
+/** @param {WaitingAdjustment} waiting @returns {Promise<Pick<Plan, 'changes' | 'cautions' | 'doubts'>>} */
 async function previewOf(waiting) {
   if (waiting.command === "undo_import") {
     return previewUndo(waiting.importId);
@@ -85,6 +107,10 @@ async function previewOf(waiting) {
     };
   }
   const stock = await levelNow(waiting);
+  const shortage = shortageDoubt(waiting, stock);
+  if (shortage) {
+    return { changes: [[subject(waiting, "Requested change"), "", change(waiting.change)]], doubts: [shortage] };
+  }
   if (mayBeLotChange(waiting, stock)) {
     return { changes: [[subject(waiting, "Largest change of the total or of one lot"), "", change(waiting.change)]] };
   }
@@ -104,8 +130,14 @@ async function previewOf(waiting) {
   };
 }
 
-/** @param {WaitingAdjustment} waiting @returns {Promise<Plan>} */
-async function planApproval(waiting) {
+/** @param {WaitingAdjustment} waiting */
+const ownRequestText = ({ actor }) => `${actor} requested this adjustment, so another person must approve it.`;
+
+/** @param {WaitingAdjustment} waiting @param {string} approver @returns {Promise<Plan>} */
+async function planApproval(waiting, approver) {
+  if (waiting.actor === approver) {
+    throw new Slip(ownRequestText(waiting));
+  }
   const isUndo = waiting.command === "undo_import";
   return {
     steps: [{ method: "ApproveAdjustment", request: { adjustment: waiting.adjustment } }],
@@ -119,7 +151,7 @@ async function planApproval(waiting) {
         : [`Approved ${change(waiting.change)}. `, ...(outcome.stock ? levelNotice(outcome) : [])],
     refused: ({ verdict }) =>
       verdict === "NOT_APPROVED"
-        ? `${waiting.actor} requested this adjustment, so another person must approve it.`
+        ? ownRequestText(waiting)
         : verdict === "ADJUSTMENT_NOT_FOUND" &&
           "This adjustment is no longer pending. It was approved, rejected or withdrawn, or it expired.",
   };
@@ -139,7 +171,7 @@ export function approveAdjustment(waiting) {
     ...titleOf(waiting, "Approve adjustment for"),
     wide: waiting.command === "undo_import",
     fields: [requestText(waiting)],
-    plan: () => planApproval(waiting),
+    plan: (data) => planApproval(waiting, textOf(data, "actor")),
   });
 }
 
@@ -159,22 +191,29 @@ async function planApprovals(selected, approver) {
   const levels = await levelsNow(approved);
   /** The change of each stock level by the rows so far. @type {Map<string, number>} */
   const moved = new Map();
-  /** @param {WaitingAdjustment} waiting @param {import('../messages.d.ts').Stock | undefined} stock */
-  const onHandRow = (waiting, stock) => {
-    const earlier = moved.get(keyText(waiting)) ?? 0;
+  /** @type {string[]} */
+  const shortages = [];
+  /** @param {WaitingAdjustment} waiting @param {number} i @returns {import('../forms/task_dialog.js').Change} */
+  const rowOf = (waiting, i) => {
+    const [stock, earlier] = [levels[i], moved.get(keyText(waiting)) ?? 0];
+    const shortage = shortageDoubt(waiting, stock, earlier);
+    if (shortage) {
+      shortages.push(shortage);
+    }
+    if (shortage || !isOnHandChange(waiting) || mayBeLotChange(waiting, stock)) {
+      return [subject(waiting, commandText(waiting)), "", change(waiting.change)];
+    }
     moved.set(keyText(waiting), earlier + waiting.change);
     const before = onHandAfter(stock, earlier);
     return shift(subject(waiting, "On hand"), before, onHandAfter(stock, earlier + waiting.change) - before);
   };
+  const changes = approved.map(rowOf);
   return {
     steps: approved.map(({ adjustment }) => ({ method: "ApproveAdjustment", request: { adjustment } })),
     independent: true,
     words: `Approve ${counted(approved.length, "change")}`,
-    changes: approved.map((waiting, i) =>
-      isOnHandChange(waiting) && !mayBeLotChange(waiting, levels[i])
-        ? onHandRow(waiting, levels[i])
-        : [subject(waiting, commandText(waiting)), "", change(waiting.change)],
-    ),
+    changes,
+    doubts: shortages.slice(0, MAX_REFUSALS_SHOWN),
     cautions: [
       ...skipped,
       approved.some(({ transferId }) => transferId) &&

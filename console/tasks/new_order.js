@@ -91,13 +91,13 @@ async function quotaTexts(failed, channel) {
   return texts;
 }
 
-/** Proposes to split an order that its pool can fill only from several warehouses. @param {Line[]} lines @param {ReturnType<typeof termsOf>['placement']} placement */
-async function splitTexts(lines, placement) {
+/** Proposes to split an order that its pool can fill only from several warehouses. @param {Line[]} lines @param {ReturnType<typeof termsOf>} terms */
+async function splitTexts(lines, { placement, purchaseLimits }) {
   if (placement.pool === undefined || placement.splitLines) {
     return [];
   }
   /** @type {import('../messages.d.ts').CheckStockResponse} */
-  const { available } = await readNow("CheckStock", { lines, ...placement, splitLines: true });
+  const { available } = await readNow("CheckStock", { lines, ...placement, purchaseLimits, splitLines: true });
   return available ? ["No single warehouse of the pool has enough. Select “Split the order” under More options."] : [];
 }
 
@@ -106,19 +106,18 @@ async function checkStock(lines, terms, lots) {
   /** @type {import('../messages.d.ts').CheckStockResponse} */
   let check;
   try {
-    check = await readNow("CheckStock", { lines, ...terms.placement });
+    check = await readNow("CheckStock", { lines, ...terms.placement, purchaseLimits: terms.purchaseLimits });
   } catch (error) {
     const isInvalid = error instanceof CallError && error.code === "invalid_argument";
     throw isInvalid ? new Slip(`${error.message}.`) : error;
   }
   // A named lot may be short-dated, and so have units that are not available otherwise.
-  if (check.failedLines.some(({ sku }) => !lots.some((lot) => lot.sku === sku)) && !terms.fill) {
+  const isRefused = (/** @type {FailedLine} */ { sku, reason }) =>
+    reason === "LIMIT_EXCEEDED" || !lots.some((lot) => lot.sku === sku);
+  if (check.failedLines.some(isRefused) && !terms.fill) {
     const short = terms.placement.pool ? poolShortages(check) : check.failedLines;
     const failed = check.failedLines.filter(({ sku }) => short.some((line) => line.sku === sku));
-    const causes = [
-      ...(await splitTexts(lines, terms.placement)),
-      ...(await quotaTexts(failed, terms.placement.channel)),
-    ];
+    const causes = [...(await splitTexts(lines, terms)), ...(await quotaTexts(failed, terms.placement.channel))];
     const lacks = short.length > 0 ? [`${listText([...new Set(short.map(shortageText))])}.`] : [];
     throw new Slip([...lacks, ...causes].join(" ") || POOL_REFUSAL);
   }

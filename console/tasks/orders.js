@@ -5,6 +5,7 @@ import { el } from "../dom.js";
 import { checkField, fieldRow, positiveQuantityOf, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
 import { forcing, occurredField, Shortage } from "../forms/force.js";
 import { gridPart, QuantityGrid } from "../forms/lines.js";
+import { readSettings } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses } from "../forms/warehouse_field.js";
 import { loadItems } from "../items.js";
@@ -17,7 +18,7 @@ import { Draft } from "../scanning/draft.js";
 import { mayRecord, maySellLines } from "../scope.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
 import { orderStatus } from "../terms.js";
-import { counted, name, nameText, number, someOf, timeText } from "../words.js";
+import { counted, name, nameText, number, someOf, span, timeText } from "../words.js";
 import { keyText, levelsNow, onHandText, shift, shifts, subject, unitsOf } from "./levels.js";
 import { conditionFields, conditions } from "./stock.js";
 
@@ -128,6 +129,21 @@ export function confirmOrder(shown) {
   });
 }
 
+/** Throws a Slip if the ledger will refuse to hold the order for so much longer. @param {Order} order @param {number} ms */
+async function checkHoldLimits({ lines, createdAt }, ms) {
+  const settings = await readSettings();
+  const [atOnce = Infinity, inTotal = Infinity] = [settings.get("longest_ttl"), settings.get("longest_hold")];
+  if (ms > atOnce && lines.every(({ backordered }) => backordered === 0)) {
+    throw new Slip(`The settings allow a hold for at most ${span(atOnce)} from now. Enter a shorter duration.`);
+  }
+  const latest = Date.parse(createdAt ?? "") + inTotal;
+  if (ledgerNow() + ms > latest) {
+    throw new Slip(
+      `The settings allow a hold for at most ${span(inTotal)} in total, so this one must end by ${timeText(latest)}. Enter a shorter duration, or confirm the order.`,
+    );
+  }
+}
+
 /** @param {Order} shown */
 export function extendOrder(shown) {
   const units = selectField(
@@ -150,9 +166,7 @@ export function extendOrder(shown) {
     if (until <= Date.parse(order.expiresAt ?? "")) {
       throw new Slip(`The hold already lasts until ${timeText(order.expiresAt ?? "")}. Enter a longer duration.`);
     }
-    if (Number.isNaN(new Date(until).getTime())) {
-      throw new Slip("This duration is too long.");
-    }
+    await checkHoldLimits(order, seconds * 1000);
     return {
       steps: [{ method: "Extend", request: { orderId: order.orderId, ttl: `${seconds}s` } }],
       words: "Extend hold",

@@ -40,6 +40,18 @@ const duplicateId = (transferId) => ({
     `${nameText(transferId)} is already in transit, or was just received. Check it under Transfers, or choose another reference.`,
 });
 
+/** Throws a Slip if a transfer with this id is in transit. @param {string} transferId */
+async function requireFreeId(transferId) {
+  /** @type {import('../messages.d.ts').GetTransferResponse | undefined} */
+  const open = await unlessDenied(readNow("GetTransfer", { transferId }));
+  if (open?.transfer) {
+    const { actor, createdAt, lines } = open.transfer;
+    throw new Slip(
+      `${nameText(transferId)} is already in transit, with ${counted(unitsOf(lines), "unit")}. It was created${actor && ` by ${actor}`} at ${timeText(createdAt ?? "")}. Check it under Transfers, or choose another reference.`,
+    );
+  }
+}
+
 /** The closed transfer with this id, if it has received units. @param {string} transferId */
 async function receivedBefore(transferId) {
   /** @type {import('../messages.d.ts').GetTransferResponse | undefined} */
@@ -74,6 +86,7 @@ async function planDelivery(editor, data) {
   const { lines } = await editor.movement(toWarehouse);
   const levels = await levelsNow(lines);
   const unknown = lines.filter((_, i) => levels[i] === undefined).map(({ sku }) => sku);
+  await requireFreeId(transferId);
   const closed = await receivedBefore(transferId);
   const isInstallment = closed?.fromOutside === true && closed.toWarehouse === toWarehouse;
   const reused = reusedIdCaution(closed);
@@ -185,6 +198,7 @@ async function planMove(editor, data) {
     );
   }
   const transferId = textOf(data, "id").trim() || suggestId("transfer");
+  await requireFreeId(transferId);
   const reused = reusedIdCaution(await receivedBefore(transferId));
   return {
     steps: [{ method: "ShipTransfer", request: { ...request, transferId, expectedAt: timeOf(data, "expected") } }],

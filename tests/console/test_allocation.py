@@ -137,9 +137,8 @@ class Desktop(ShopCase):
 
         self.begin_order("beyond", 1)
         self.limit_order(until)
-        user.press("Continue", "dialog")
-        user.press("Hold 1 unit", "dialog .preview")
-        user.sees("POT: the purchase limit allows 0 more", "dialog .told")
+        self.is_told("POT: the purchase limit allows 0 more")
+        self.inspect("order-beyond-limit")
         user.press("Close", "dialog")
         user.press("Discard", "dialog")
 

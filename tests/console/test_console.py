@@ -403,12 +403,10 @@ class Changes(Console):
         page.click("main tbody button", "Approve")
         self.fill(page)  # the name is still Tom's
         page.press("Enter")
-        page.wait("/100\\s+40/.test(document.querySelector('dialog .changes').innerText)")
-        page.press("Enter")
         page.wait_text("another person must approve it", "dialog")
         self.fill(page, actor="Mia")
         page.press("Enter")
-        page.wait("!document.querySelector('dialog form:last-child').hidden")
+        page.wait("/100\\s+40/.test(document.querySelector('dialog .changes').innerText)")
         page.press("Enter")
         page.wait_text("40 on hand now", "#notices")
         page.wait_text("No pending adjustments", "main")
