@@ -50,6 +50,7 @@ import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
  *   task is planned again just before it is sent, and gets a new preview if this or `doubts` differs. A task on an
  *   order, a transfer or a count must have one. Take it from that document, so that other sales do not disturb it.
  * @property {(string | false)[]} [doubts] likely mistakes, which the user must confirm
+ * @property {boolean} [withoutActor] as in a Task, if it depends on the input
  * @property {Set<string>} [leavesOut] the SKUs whose entries stay in the task's list
  * @property {number} [warehouse] of lines that name none, or in which a receipt arrives
  * @property {string} words the label of the button: "Set to 12"
@@ -70,6 +71,7 @@ import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
  * @property {Child[]} fields
  * @property {string[]} [reasons] suggestions; omit them if the ledger stores no reason and no remark
  * @property {boolean} [withoutRemark] the ledger stores the reason, but no remark
+ * @property {boolean} [withoutActor] the ledger stores no user
  * @property {string} [reason] the default; without one, the user must enter a reason
  * @property {import('../scanning/scan_list.js').ScanList} [list] its lines, among the fields or on the page
  * @property {(code: string) => boolean} [takeScan] for a form without a list; returns whether it took the scan
@@ -143,11 +145,11 @@ class TaskDialog {
     this.told = el("div", { class: "told", role: "alert" });
     this.laterScans = el("p", { class: "scanned", role: "status" });
     const actor = field("Your name", "actor", {
-      required: true,
+      required: !task.withoutActor,
       value: userName() || localStorage.getItem(ACTOR_KEY),
       autocomplete: "name",
     });
-    actor.hidden = userName() !== ""; // the history records the authenticated user
+    actor.hidden = userName() !== "" || task.withoutActor === true; // the history records the authenticated user
     this.force = task.canForce ? forceFields() : undefined;
     this.continueButton = el("button", { class: "first" }, "Continue");
     this.form = el(
@@ -439,12 +441,13 @@ class TaskDialog {
           confirmation,
         ),
       [...(plan.cautions ?? []), ...cautionsAbout(plan)].map((text) => text && el("p", { class: "caution" }, text)),
-      el(
-        "p",
-        { class: "audit" },
-        audit.reason && `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. `,
-        `By ${audit.actor}.`,
-      ),
+      !(this.task.withoutActor || plan.withoutActor) &&
+        el(
+          "p",
+          { class: "audit" },
+          audit.reason && `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. `,
+          `By ${audit.actor}.`,
+        ),
       el("footer", {}, back, apply),
     );
     this.preview.onsubmit = async (event) => {

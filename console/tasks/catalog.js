@@ -28,6 +28,7 @@ export function editItem(sku, shown) {
   openTask({
     title: `Edit item ${nameText(sku)}`,
     fields: [field("Name", "name", { value: shown?.name, autofocus: true }), barcodeField(shown?.barcode)],
+    withoutActor: true,
     async plan(data) {
       /** @type {import('../messages.d.ts').GetItemResponse} */
       const { item } = await readNow("GetItem", { sku });
@@ -129,6 +130,7 @@ export function editWarehouse(shown, next) {
       ),
       checkField("Accepts orders", "enabled", shown.enabled ?? true),
     ],
+    withoutActor: true,
     plan: (data) => planWarehouse(shown, data),
   });
 }

@@ -377,6 +377,7 @@ export function cancelCount(countId, draft) {
     title: `Cancel count ${nameText(countId)}`,
     about: `Count ${nameText(countId)}`,
     fields: [],
+    withoutActor: true,
     async plan() {
       const { totals } = await openCountNow(countId);
       const unposted = (totals?.counted ?? 0) - (totals?.posted ?? 0);

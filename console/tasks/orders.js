@@ -157,7 +157,7 @@ export function extendOrder(shown) {
     3600,
   );
   const fields = [fieldRow(quantityField("Hold for", "duration", { autofocus: true }), units)];
-  openOrderTask(shown, "Extend", { fields }, async (order, data) => {
+  openOrderTask(shown, "Extend", { fields, withoutActor: true }, async (order, data) => {
     const seconds = positiveQuantityOf(data, "duration", "Hold for") * Number(textOf(data, "unit"));
     const until = ledgerNow() + seconds * 1000;
     if (order.state !== "ACTIVE" || order.confirmedAt) {

@@ -76,6 +76,7 @@ export function editPool(shown) {
       !shown && field("Name", "pool", { required: true, autofocus: true, autocapitalize: "off" }),
       field("Warehouses", "warehouses", list, hint(about)),
     ],
+    withoutActor: true,
     async plan(data) {
       const pool = shown?.pool ?? trimmedOf(data, "pool", "Name");
       const warehouses = await membersOf(textOf(data, "warehouses"), shown?.warehouses ?? []);
@@ -104,6 +105,7 @@ export function removePool({ pool }) {
   openTask({
     title: `Remove pool ${nameText(pool)}`,
     fields: [],
+    withoutActor: true,
     async plan() {
       const current = await poolNow(pool);
       if (current === undefined) {

@@ -423,6 +423,7 @@ export function cancelTransfer({ transferId, fromOutside }) {
         steps: [{ method: "CancelTransfer", request: { transferId, lost } }],
         basis: JSON.stringify(transfer),
         doubts: await pendingTexts(transferId),
+        withoutActor: fromOutside && !lost,
         words: `${lost ? "Write off" : "Cancel"} ${counted(unitsOf(lines), "unit")}`,
         changes: [
           ...(await shifts(at(lines, toWarehouse), "incoming", -1)),

@@ -233,6 +233,29 @@ class Forms(TeamCase):
         self.inspect(ann, "form-Approve")
         self.assertNotIn("Reason", ann.page.text("dialog"))
 
+    def test_a_preview_names_the_user_only_if_that_is_stored(self) -> None:
+        ann = self.user("ann")
+        self.stock(5)
+        self.command("Reserve", orderId=self.tag, lines=self.lines(1))
+        self.expect(5)
+        self.command("OpenCount", countId=self.tag, lines=[{"sku": self.sku}])
+        for address, button, fields, is_stored in (
+            (f"#/stock/{self.sku}", "Edit item", {"name": "Teapot"}, False),
+            (f"#/order/{self.tag}", "Extend", {"duration": 5}, False),
+            (f"#/transfer/{self.tag}", "Cancel the rest", {}, False),
+            (f"#/count/{self.tag}", "Cancel count", {}, False),
+            ("#/warehouses", "Add pool", {"pool": self.tag, "warehouses": 1}, False),
+            ("#/warehouses", "Add warehouse", {"name": self.tag}, False),
+            (f"#/order/{self.tag}", "Confirm", {}, True),
+        ):
+            ann.start(address, button)
+            ann.fill(**fields)
+            self.preview(ann, "Back")
+            self.assertEqual("By ann" in ann.page.text("dialog"), is_stored, button)
+            ann.page.press("Escape")
+            ann.page.wait("!document.querySelector('dialog')")
+        self.command("CancelCount", countId=self.tag)
+
     def test_new_ids_are_trimmed_and_lookalikes_are_questioned(self) -> None:
         ann, spaced = self.user("ann"), f"{self.tag}-OLD "
         self.stock(5)
