@@ -54,6 +54,12 @@ def of_package(package: str) -> Notice:
     return Notice(source, Path("/usr/share/doc", package, "copyright").read_text())
 
 
+def common_licenses(found: Iterable[Notice], *others: str) -> list[Notice]:
+    """Debian's notices refer to the common licenses by path. Returns their texts, and those of `others`."""
+    names = {*re.findall(rf"{COMMON_LICENSES}/([\w.-]*\w)", "".join(notice.text for notice in found)), *others}
+    return [Notice(str(path), path.read_text()) for path in sorted(COMMON_LICENSES.iterdir()) if path.name in names]
+
+
 def source_packages(libraries: Iterable[Path]) -> set[str]:
     return {of_package(package).source for library in libraries if (package := package_of(library))}
 
@@ -90,12 +96,7 @@ class DebianLibraries:
         return [raft, of_package(llhttp), of_package("libxxhash-dev")]
 
     def write_notices(self, directory: Path, bundled: Iterable[Path]) -> Path:
-        """Debian's notices refer to the common licenses by path, so their texts are appended."""
         found = sorted([*self.compiled_in(), *map(self.notice_of, bundled)])
         sections = list({notice.source: notice for notice in found}.values())
-        referred = set(re.findall(rf"{COMMON_LICENSES}/([\w.-]*\w)", "".join(notice.text for notice in sections)))
-        for path in sorted(COMMON_LICENSES.iterdir()):
-            # The LGPL 3 is a set of additions to the GPL 3.
-            if path.name in referred or path.name == "GPL-3":
-                sections.append(Notice(str(path), path.read_text()))
-        return notices.write(directory, INTRODUCTION, sections)
+        # The LGPL 3 is a set of additions to the GPL 3.
+        return notices.write(directory, INTRODUCTION, sections + common_licenses(sections, "GPL-3"))

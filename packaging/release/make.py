@@ -28,14 +28,23 @@ Holdfast {version} for Linux on {machine}. The programs need glibc {glibc} or la
 
 Run them from bin/, or install everything: tar -C /usr/local --strip-components=1 -xf {name}.tar.gz
 To start a local three-node cluster: bin/holdfast playground
+
+The manual is beside this file: open html/index.html in a browser, or read docs/README.md.
 """
 
 
 class Build:
-    """A Meson build directory."""
+    """A Meson build directory, and the site that ./dev manual has built."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, manual: Path | None) -> None:
         self.directory = directory.resolve()
+        self.manual = manual
+
+    @property
+    def site(self) -> Path:
+        if self.manual is None or not (self.manual / "index.html").exists():
+            raise ReleaseError("the manual's site is missing. Build it with ./dev manual, and name it with --manual.")
+        return self.manual.resolve()
 
     @functools.cached_property
     def options(self) -> dict[str, Any]:
@@ -96,6 +105,7 @@ def tarball(build: Build, output: Path, work: Path) -> None:
     readme = TARBALL_README.format(version=version(), machine=platform.machine(), glibc=glibc, name=name)
     (tree / "share/doc/holdfast/README").write_text(readme)
     shutil.copy(SOURCES / "CHANGELOG.md", tree / "share/doc/holdfast")
+    shutil.copytree(build.site, tree / "share/doc/holdfast/html")
     write_tarball(output / f"{name}.tar.gz", tree, name)
     print(f"   the programs need glibc {glibc} or later")
 
@@ -106,6 +116,7 @@ def server(build: Build, output: Path, work: Path) -> None:
     (tree / "bin").mkdir(parents=True)
     for program in server_packages.PROGRAMS:
         shutil.copy(installed / "bin" / program, tree / "bin")
+    shutil.copytree(installed / "share/doc/holdfast/docs", tree / "share/doc/holdfast/docs")
     glibc = bundle.add_libraries(tree, build.directory, build.provider)
     server_packages.write_wheel(output, tree, glibc)
     server_packages.write_npm_package(output, tree)
@@ -120,7 +131,7 @@ def sources(build: Build, output: Path, work: Path) -> None:
 def debian(build: Build, output: Path, work: Path) -> None:
     tree = build.install(work, "/usr")
     move_libraries(build, tree, "lib/" + run("dpkg-architecture", "--query", "DEB_HOST_MULTIARCH").strip())
-    run(SOURCES / "packaging/debs", output, "--prebuilt", tree, build.provider.write_notices(work, []))
+    run(SOURCES / "packaging/debs", output, build.site, "--prebuilt", tree, build.provider.write_notices(work, []))
 
 
 def containers(output: Path, work: Path) -> None:
@@ -182,13 +193,14 @@ def main() -> None:
     parser.add_argument("build", type=Path)
     parser.add_argument("output", type=Path)
     parser.add_argument("parts", nargs="*", help=f"default: all of {', '.join(PARTS)}")
+    parser.add_argument("--manual", type=Path, help="the manual's site, for the tarball and the Debian packages")
     parser.add_argument("--unoptimized", action="store_true", help="accept any build; for tests")
     arguments = parser.parse_args()
     try:
         for part in arguments.parts:
             if part not in PARTS:
                 raise ReleaseError(f"unknown part '{part}'. Choose from: {', '.join(PARTS)}.")
-        build = Build(arguments.build)
+        build = Build(arguments.build, arguments.manual)
         parts = list(dict.fromkeys(arguments.parts)) or PARTS
         if not arguments.unoptimized and any(part in PROGRAM_PARTS for part in parts):
             build.check_is_optimized()

@@ -103,7 +103,14 @@ class Choice(CondaCase):
     def test_a_release_with_conda_is_the_tarball(self):
         self.write_script("bin/ninja", f'[ "$1" = -C ] || exec {shutil.which("ninja")} "$@"')
         self.write_script("packaging/release/make.py", "import sys; print('parts:', sys.argv[3:])")
-        self.assertIn("parts: ['tarball']", self.dev("release", **CONDA)[0])
+        self.write_script("packaging/manual/build.py", "import sys; print('generator:', sys.executable)")
+        output, _ = self.dev("release", **CONDA)
+        self.assertIn("parts: ['tarball', '--manual', 'build/manual']", output)
+        self.assertIn("/.conda-forge/generator/bin/python3", output)
+
+    def test_a_build_does_not_install_the_manuals_generator(self):
+        self.dev("sim", **CONDA)
+        self.assertFalse((self.directory / ".conda-forge/generator").exists())
 
     def test_help_installs_nothing(self):
         output, installed = self.dev("test --help", **CONDA)

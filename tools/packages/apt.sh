@@ -89,8 +89,14 @@ readonly GATE_PACKAGES=(
     valgrind
     zsh
 )
+# What building the manual's site needs:
+readonly SITE_GENERATOR=(
+    python3-myst-parser
+    python3-sphinx
+)
 # What the full suite needs in addition to the gate:
 readonly FULL_PACKAGES=(
+    "${SITE_GENERATOR[@]}"
     debhelper
     fakeroot
     libreoffice-calc-nogui
