@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdio.h>
 
+#include "base/manual_page.h"
 #include "cli/cli.h"
 #include "cli/help.h"
 #include "cli/leading_options.h"
@@ -58,6 +59,11 @@ static void print_overview(FILE *out, const char *noun)
           "Run 'holdfast help COMMAND' for a command's options and examples.\n"
           "Run 'holdfast help options' for the options that all commands accept.\n",
           out);
+    const struct manual_page site = manual_page("html/index.html");
+    const struct manual_page manual = site.is_installed ? site : manual_page("docs/README.md");
+    if (manual.is_installed) {
+        fprintf(out, "The manual: %s\n", manual.text);
+    }
 }
 
 /* Reports a missing or unknown subcommand, and suggests the closest name if there is one. Returns

@@ -448,7 +448,7 @@ static struct rpc_server *open_server(struct gateway *gateway,
         .host_names = options->host_names,
         .host_names_option = "--host-names",
         .unknown_method_hint =
-            "this is holdfast-gateway, which serves the methods listed in "
+            "this is holdfast-gateway, which serves the methods listed in the manual's "
             "docs/reference/gateway.md. Send Ledger calls to the cluster's nodes",
         .tls = gateway->tls,
         .tls_only = options->tls == GATEWAY_TLS_REQUIRE,

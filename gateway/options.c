@@ -8,6 +8,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "base/manual_page.h"
 #include "base/shown_path.h"
 #include "daemon/host_names.h"
 #include "daemon/log_options.h"
@@ -722,10 +723,12 @@ bool gateway_options_check_reload(const struct gateway_options *running,
 void gateway_options_warn_exposure(const struct gateway_options *options)
 {
     if (!authenticates(options)) {
-        exposure_warn(
-            options->address,
-            "access control is off: any client that can reach this gateway can change stock. "
-            "Use --access on (docs/operating/gateways.md, \"Access control\")");
+        struct error warning;
+        error_set(&warning,
+                  "access control is off: any client that can reach this gateway can change stock. "
+                  "Use --access on (%s, \"Access control\")",
+                  manual_page("docs/operating/gateways.md").text);
+        exposure_warn(options->address, warning.text);
     } else if (options->tls != GATEWAY_TLS_REQUIRE) {
         exposure_warn(options->address, "tokens may be sent unencrypted. Use --tls require");
     }

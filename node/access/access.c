@@ -13,6 +13,7 @@
 #include <time.h>
 
 #include "base/amount.h"
+#include "base/manual_page.h"
 #include "base/phrases.h"
 #include "config/options.h"
 #include "core/core.h"
@@ -56,10 +57,12 @@ static const struct rpc_page *find_page(const struct pages *pages, const char *p
 static void warn_if_unprotected(const struct node_options *options)
 {
     if (!options->access) {
-        exposure_warn(
-            options->client_address,
-            "access control is off: any client that can reach this node has full access. Set "
-            "--access on (docs/operating/security.md, \"Access control\")");
+        struct error warning;
+        error_set(&warning,
+                  "access control is off: any client that can reach this node has full access. Set "
+                  "--access on (%s, \"Access control\")",
+                  manual_page("docs/operating/security.md").text);
+        exposure_warn(options->client_address, warning.text);
     } else if (options->tls != TLS_STEP_REQUIRE) {
         exposure_warn(
             options->client_address,

@@ -28,6 +28,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/manual_page.h"
 #include "base/shell.h"
 #include "build.h"
 #include "core/core.h"
@@ -153,15 +154,16 @@ static void describe(const struct recovery *recovery)
         "\n"
         "If you FORCE A NEW CLUSTER from this node:\n"
         "  - writes that other nodes acknowledged after that entry ARE LOST. To list them from\n"
-        "    another directory or the archive, see \"Listing lost orders\" in "
-        "docs/operating/disks.md\n"
+        "    another directory or the archive, see \"Listing lost orders\" in\n"
+        "    %s\n"
         "  - entries in this log that were never acknowledged ARE COMMITTED\n"
         "  - the other nodes cannot rejoin: each needs a new id and an empty directory\n"
         "To choose a directory, start all surviving nodes and run holdfast cluster status, which\n"
         "compares their logs. If they cannot connect, and none has run on an older copy or with\n"
         "--accept-log-loss, use the last entry with the highest term, then the highest index.\n"
         "Before you confirm, make sure that no other node is running or restarts with its "
-        "old data.\n\n");
+        "old data.\n\n",
+        manual_page("docs/operating/disks.md").text);
     fflush(stdout); /* keep this report ahead of any error on stderr */
 }
 
@@ -189,10 +191,11 @@ static bool check_undamaged(const struct recovery *recovery, struct error *error
     if (survivor_state_is_intact(&recovery->check) && recovery->check.log_loss.text[0] != '\0') {
         return error_set(error,
                          "no cluster was created: the log in %s has lost acknowledged entries. See "
-                         "\"Choosing a directory\" in docs/operating/disaster-recovery.md. To use "
+                         "\"Choosing a directory\" in %s. To use "
                          "this one, add --accept-damage on; the writes in those entries are then "
                          "lost",
-                         recovery->options->data);
+                         recovery->options->data,
+                         manual_page("docs/operating/disaster-recovery.md").text);
     }
     return survivor_state_is_intact(&recovery->check) ||
            error_set(error,

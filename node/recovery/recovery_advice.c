@@ -179,7 +179,7 @@ static void advise_new_cluster(struct buffer *text, const struct survey *survey,
                       "No node is known to have all client commands, so the logs are not ranked. "
                       "If running nodes cannot reach each other, fix that first. Otherwise stop "
                       "all nodes and keep their directories. Before you run holdfastd "
-                      "--force-new-cluster, read \"Choosing a directory\" in "
+                      "--force-new-cluster, read \"Choosing a directory\" in the manual's "
                       "docs/operating/disaster-recovery.md");
         return;
     }

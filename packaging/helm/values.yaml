@@ -1,4 +1,4 @@
-# docs/operating/kubernetes.md describes how to create the Secrets that these values name.
+# The manual's docs/operating/kubernetes.md describes how to create the Secrets that these values name.
 
 image:
   repository: holdfast

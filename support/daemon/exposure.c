@@ -3,6 +3,7 @@
 
 #include "base/bytes.h"
 #include "base/listening.h"
+#include "base/manual_page.h"
 #include "daemon/log.h"
 
 static bool check_single_value(const struct raw_options *raw_options, int option,
@@ -33,10 +34,11 @@ static void describe(const struct option_list *list, const struct exposure_rule 
     }
     error_set(error,
               "other machines can reach %s, and the option %s is not set, so anyone could %s. Set "
-              "%.*s (see docs/operating/security.md). To stay unprotected on a network that you "
+              "%.*s (see %s). To stay unprotected on a network that you "
               "trust, set %.*s",
               first->address, list->rows[first->option].name, first->risk, (int)secure.len,
-              (const char *)secure.data, (int)open.len, (const char *)open.data);
+              (const char *)secure.data, manual_page("docs/operating/security.md").text,
+              (int)open.len, (const char *)open.data);
     buffer_free(&secure);
     buffer_free(&open);
 }

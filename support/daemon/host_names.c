@@ -12,6 +12,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/host_name.h"
+#include "base/manual_page.h"
 #include "daemon/option_value.h"
 
 /* Drops a trailing dot, as the server does with the host of a request. */
@@ -113,9 +114,9 @@ bool host_names_check_start(const char *configured, const char *client_address,
            error_set(error,
                      "host-names lists the public name %.100s, and the option access is not set, "
                      "so anyone who reaches that name could change stock. Set `access = on` (see "
-                     "docs/operating/security.md). To stay unprotected on a network that you "
+                     "%s). To stay unprotected on a network that you "
                      "trust, set `access = off`",
-                     name);
+                     name, manual_page("docs/operating/security.md").text);
 }
 
 bool host_names_check_reload(const char *configured, const char *accepted, struct error *error)

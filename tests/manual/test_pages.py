@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Checks the links and code blocks of all Markdown files, and that the generated reference pages are up to date."""
 
+import functools
 import os
 import pathlib
 import re
@@ -13,8 +14,32 @@ import unittest
 import pages
 from pages import SOURCES
 
+sys.path.insert(0, str(SOURCES / "packaging/manual"))
+import contents  # noqa: E402
+
 BUILD = pathlib.Path(os.environ.get("HOLDFAST_BUILD", SOURCES / "build"))
 PAGES = pages.find_pages()
+
+
+@functools.cache
+def citing_sources():
+    """The C files of the product that mention a page."""
+    command = ["git", "-c", f"safe.directory={SOURCES}", "grep", "--untracked", "-l", "docs/"]
+    paths = ["--", "*.[ch]", ":!tests", ":!jepsen", ":!bench"]
+    found = subprocess.run([*command, *paths], cwd=SOURCES, capture_output=True, text=True, check=True)
+    return [SOURCES / name for name in found.stdout.splitlines()]
+
+
+def statements(source):
+    """Returns C source without comments, and with adjacent string literals joined."""
+    return re.sub(r'(?<!\\)"\s+"', "", re.sub(r"/\*.*?\*/", "", source, flags=re.DOTALL))
+
+
+def cited_sections(source):
+    """Yields a page and a title for each statement that has both a page and a quoted, capitalized title."""
+    for statement in re.split(r";\n|\n\n", statements(source)):
+        if page := re.search(r"\bdocs/[a-z/-]+\.md", statement):
+            yield from ((page[0], title) for title in re.findall(r'\\"([A-Z][\w ]+)\\"', statement))
 
 
 class Links(unittest.TestCase):
@@ -32,9 +57,9 @@ class Links(unittest.TestCase):
         )
         self.assertEqual(pages.broken_links(page), ["page.md#comment", "gone.md"])
 
-    def test_every_page_is_in_a_table_of_contents(self):
-        indexes = [page for page in PAGES if page.name == "README.md"]
-        listed = {target for index in indexes for _, target, _ in pages.links(index)}
+    def test_every_page_is_in_the_table_of_contents(self):
+        """The site has only the pages that are listed there."""
+        listed = {SOURCES / page for page in contents.pages()}
         self.assertEqual([page for page in PAGES if SOURCES / "docs" in page.parents and page not in listed], [])
 
     def test_pages_named_in_the_sources_exist(self):
@@ -45,6 +70,17 @@ class Links(unittest.TestCase):
         found = subprocess.run([*command, *paths], cwd=SOURCES, capture_output=True, text=True, check=True)
         missing = [line for line in found.stdout.splitlines() if not (SOURCES / line.rpartition(":")[2]).exists()]
         self.assertEqual(missing, [])
+
+    def test_sections_named_in_messages_exist(self):
+        cited = [each for path in citing_sources() for each in cited_sections(path.read_text())]
+        self.assertIn(("docs/operating/disks.md", "Listing lost orders"), cited)
+        missing = [(page, title) for page, title in cited if f"# {title}\n" not in (SOURCES / page).read_text()]
+        self.assertEqual(missing, [])
+
+    def test_messages_say_where_a_page_is(self):
+        """A bare path means nothing to someone who has no clone; see base/manual_page.h."""
+        bare = re.compile(r"""(?<!manual_page\(")(?<!the manual's )\bdocs/[a-z/-]+\.md""")
+        self.assertEqual([path for path in citing_sources() if bare.search(statements(path.read_text()))], [])
 
     def test_the_runbooks_of_the_alerts_exist(self):
         rules = (SOURCES / "packaging/monitoring/holdfast.rules.yml").read_text()

@@ -1,6 +1,6 @@
 test('release', python, args: files('test_release.py'), suite: ['packages', 'integration', 'full'], env: integration_environment,
   depends: [holdfastd, gateway, holdfast, holdfast_shared, holdfast_static, manual_page, server_pages, release_ca_certificates, integration_stubs],
-  timeout: 240)
+  timeout: 600)
 foreach name : ['compose', 'helm', 'helm_safety']
   test(name, python, args: files('test_@0@.py'.format(name)), suite: ['packages', 'integration', 'full'], env: integration_environment,
     depends: [holdfastd, gateway, holdfast, integration_stubs], timeout: 240)

@@ -13,6 +13,7 @@ import sys
 import tarfile
 
 import bare
+import manual_site
 
 sys.path.insert(0, str(bare.SOURCES / "tests/integration"))
 import harness  # noqa: E402
@@ -25,6 +26,16 @@ def run(*command, **options):
     done = subprocess.run(command, capture_output=True, text=True, check=False, **options)
     assert done.returncode == 0, done
     return done.stdout
+
+
+def refusal_to_start_unprotected(program):
+    """--check-config listens nowhere."""
+    addresses = ("--client-address", "0.0.0.0:7070", "--advertise-client", "127.0.0.1:7070")
+    addresses += ("--peer-address", "127.0.0.1:7071")
+    options = ("--data", WORK.new("data"), *addresses, "--join", "127.0.0.1:7070", "--check-config")
+    done = subprocess.run([program, *options], capture_output=True, text=True, check=False)
+    assert done.returncode != 0, done
+    return done.stderr
 
 
 def glibc_only():
@@ -46,7 +57,9 @@ class Release(harness.TestCase):
         cls.version = run(SOURCES / "tools/version.py").strip()
         cls.files = WORK.new("output") / "release"
         uncompressed = os.environ | {"HOLDFAST_COMPRESSION_LEVEL": "0", "DPKG_DEB_COMPRESSOR_TYPE": "none"}
-        run(*MAKE, cls.files, "tarball", "server", "debian", "go", "containers", env=uncompressed)
+        site = WORK.new("manual") / "site"
+        run(sys.executable, "-B", SOURCES / "packaging/manual/build.py", site)
+        run(*MAKE, cls.files, "tarball", "server", "debian", "go", "containers", "--manual", site, env=uncompressed)
         cls.tarball = cls.file("holdfast-*-linux-*.tar.gz")
         cls.unpacked = WORK.new("unpacked")
         run("tar", "-C", cls.unpacked, "--strip-components=1", "-xf", cls.tarball)
@@ -130,6 +143,45 @@ class Release(harness.TestCase):
         samples = [path.name for path in (self.unpacked / "share/doc/holdfastd/examples").iterdir()]
         self.assertCountEqual(samples, re.findall(r"(?m)^EnvironmentFile=/etc/holdfast/(.+)", units))
 
+    def test_each_installation_cites_its_own_manual(self):
+        wheel, package = WORK.new("wheel"), WORK.new("package")
+        run(sys.executable, "-m", "zipfile", "-e", self.file("holdfast_server-*.whl"), wheel)
+        (wheel / "holdfast_server/bin/holdfastd").chmod(0o755)
+        run("dpkg-deb", "--extract", self.file("holdfastd_*.deb"), package)
+        for program, directory in (
+            (self.unpacked / "bin/holdfastd", self.unpacked / "share/doc/holdfast"),
+            (wheel / "holdfast_server/bin/holdfastd", wheel / "holdfast_server/share/doc/holdfast"),
+            (package / "usr/bin/holdfastd", package / "usr/share/doc/holdfastd"),
+            (harness.HOLDFASTD, SOURCES),
+        ):
+            with self.subTest(program=program):
+                page = (directory / "docs/operating/security.md").resolve()
+                self.assertIn(f"(see {page})", refusal_to_start_unprotected(program))
+                self.assertEqual(page.read_text(), (SOURCES / "docs/operating/security.md").read_text())
+        shutil.rmtree(package / "usr/share/doc")  # as on a system that does not install documentation
+        refusal = refusal_to_start_unprotected(package / "usr/bin/holdfastd")
+        self.assertIn("(see the manual's docs/operating/security.md)", refusal)
+
+    def test_each_package_with_a_program_has_the_site(self):
+        site = self.unpacked / "share/doc/holdfast/html"
+        for name in ("holdfast", "holdfastd", "holdfast-gateway"):
+            package = WORK.new("package")
+            run("dpkg-deb", "--extract", self.file(f"{name}_*.deb"), package)
+            run("diff", "--recursive", "--brief", site, package / "usr/share/doc" / name / "html")
+
+    def test_the_help_leads_to_the_site(self):
+        index = (self.unpacked / "share/doc/holdfast/html/index.html").resolve()
+        self.assertIn(f"\nThe manual: {index}\n", run(self.unpacked / "bin/holdfast", "help"))
+
+    def test_the_site_is_complete(self):
+        site = self.unpacked / "share/doc/holdfast/html"
+        self.assertEqual(manual_site.broken_links(site), [])
+        self.assertIn("ledger/verdict_cases.md", (site / "reference/verdicts.html").read_text())
+        self.assertRegex((site / "THIRD-PARTY-NOTICES").read_text(), r"(?m)^sphinx \d")
+
+    def test_the_sites_search_leads_to_the_right_section(self):
+        manual_site.check_search(self, self.unpacked / "share/doc/holdfast/html")
+
     def test_the_changelog_describes_this_release(self):
         self.assertIn(f"\n## {self.version}\n", (self.unpacked / "share/doc/holdfast/CHANGELOG.md").read_text())
 
@@ -171,7 +223,7 @@ class Release(harness.TestCase):
             self.assertEqual(changelog, (SOURCES / "CHANGELOG.md").read_bytes())
         self.assertIn("./usr/bin/holdfastd", names)
         self.assertIn("./usr/libexec/holdfastd/holdfast", names)
-        counts = {pathlib.Path(name).name for name in names if "counts" in name}
+        counts = {pathlib.Path(name).name for name in names if "counts" in name and not name.endswith((".md", ".html"))}
         self.assertEqual(counts, {"holdfast-counts.service", "holdfast-counts.timer", "counts.env"})
         self.assertIn("./usr/share/doc/holdfastd/THIRD-PARTY-NOTICES.gz", names)
 

@@ -18,7 +18,7 @@
 #define IMPORT_REASON "IMPORT"
 
 /* Where messages and the help send a shop that has paid, unshipped orders. */
-#define PAID_ORDERS_GUIDE "docs/guides/migrating.md, \"Paid orders\""
+#define PAID_ORDERS_GUIDE "the manual's docs/guides/migrating.md, \"Paid orders\""
 
 /* How far a time may be ahead of this machine's clock. The ledger applies its own limit too. */
 #define IMPORT_AHEAD_MS 300000

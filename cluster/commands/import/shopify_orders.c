@@ -182,7 +182,7 @@ static bool refuse_status(const struct table_file *file, size_t column, struct e
 {
     return table_file_refuse(file, column, error,
                              "is not a known status; import the unedited export, or replace the "
-                             "status with one from docs/reference/file-formats.md");
+                             "status with one from the manual's docs/reference/file-formats.md");
 }
 
 bool shopify_orders_read_order(const struct table_file *file, enum shopify_order_status *status,

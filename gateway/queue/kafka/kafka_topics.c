@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "base/limits.h"
+#include "base/manual_page.h"
 #include "daemon/log.h"
 
 #define MAX_GATEWAY_TOPICS 4
@@ -381,8 +382,9 @@ static bool keep_chosen_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_l
                  "`Kafka offsets` to FILE, one per line, and run: kafka-consumer-groups "
                  "--bootstrap-server BROKER --group %s --reset-offsets --from-file FILE --execute. "
                  "If they are not exact, as after a crash, reconcile the events after them "
-                 "(docs/reference/brokers.md)",
-                 (int)entry->partition, entry->topic, group);
+                 "(%s)",
+                 (int)entry->partition, entry->topic, group,
+                 manual_page("docs/reference/brokers.md").text);
         rd_kafka_topic_partition_list_del(partitions, entry->topic, entry->partition);
     }
     rd_kafka_topic_partition_list_destroy(stored);

@@ -13,6 +13,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "base/manual_page.h"
 #include "rocketmq_parts.h"
 
 /* Keeps this process's other connections from seeing a half-initialized group. */
@@ -59,8 +60,8 @@ static bool check_group(struct rocketmq *mq, bool *is_new, struct error *error)
                         "missing broker. If it is permanently lost, create a topic with the "
                         "group's name, and send it a message with the tag " ROCKETMQ_INIT_MARKER
                         ". If the very first start was interrupted, delete the group with its "
-                        "offsets instead (docs/reference/brokers.md, \"Missing RocketMQ brokers\")",
-                        mq->group);
+                        "offsets instead (%s, \"Missing RocketMQ brokers\")",
+                        mq->group, manual_page("docs/reference/brokers.md").text);
 }
 
 /* Runs check_group for a connection that need not be a member of the group. */

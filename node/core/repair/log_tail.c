@@ -26,8 +26,8 @@ const char *log_tail_possible_loss(const struct core *core)
                ? "acknowledged orders may be lost: this node voted before it learned that it runs "
                  "on an older copy of its data directory. Look for them in the archive, and in the "
                  "directory of any node that exits with a log conflict. A node that has dropped "
-                 "them logs `discarded` or `superseded`. List them as the manual describes "
-                 "(docs/operating/disks.md, \"Listing lost orders\")"
+                 "them logs `discarded` or `superseded`. To list them, see the manual's "
+                 "docs/operating/disks.md, \"Listing lost orders\""
                : "";
 }
 

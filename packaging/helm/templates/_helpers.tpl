@@ -102,7 +102,7 @@ lifecycle: {preStop: {exec: {command: [sleep, '5']}}}
 {{- end }}
 {{- end }}
 {{- if $secrets }}
-{{- fail (printf "Any pod could get full access to the ledger. Set %s; docs/operating/kubernetes.md shows how to create the Secrets. To install or upgrade an unprotected cluster, set %s." (join " and " $secrets) (join " and " $switches)) }}
+{{- fail (printf "Any pod could get full access to the ledger. Set %s; the manual's docs/operating/kubernetes.md shows how to create the Secrets. To install or upgrade an unprotected cluster, set %s." (join " and " $secrets) (join " and " $switches)) }}
 {{- end }}
 {{- end }}
 

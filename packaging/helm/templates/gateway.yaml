@@ -13,7 +13,7 @@
 {{- $hasAccess := or .Values.access.adminTokenSecret (eq (get $gateway.options "access" | toString) "on") }}
 {{- $lacksTLS := and $hasAccess (not $gateway.tlsSecret) (not (hasKey $gateway.options "tls")) }}
 {{- if and $lacksTLS (not .Values.tls.disabled) }}
-{{- fail "The gateway would take tokens in plaintext. Set gateway.tlsSecret; docs/operating/kubernetes.md shows how to create the Secret. To stay unencrypted on a network that you trust, set gateway.options.tls to \"off\", with the quotes in a values file." }}
+{{- fail "The gateway would take tokens in plaintext. Set gateway.tlsSecret; the manual's docs/operating/kubernetes.md shows how to create the Secret. To stay unencrypted on a network that you trust, set gateway.options.tls to \"off\", with the quotes in a values file." }}
 {{- end }}
 {{- if and $gateway.tlsSecret (eq (get $gateway.options "tls" | toString) "off") }}
 {{- fail "gateway.tlsSecret is set, and gateway.options.tls is off. Remove one of them." }}

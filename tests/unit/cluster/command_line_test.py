@@ -103,7 +103,8 @@ class Help(unittest.TestCase):
             self.assertEqual((result.returncode, result.stdout), (0, holdfast(*verb.split(), "--help").stdout), verb)
             self.assertLessEqual(max(map(len, result.stdout.decode().splitlines())), 80, verb)
         self.assertEqual(holdfast("help", "stock").stdout, holdfast("stock", "--help").stdout)
-        self.assertLessEqual(max(map(len, holdfast("help").stdout.decode().splitlines())), 80)
+        overview = holdfast("help").stdout.decode().partition("The manual: ")[0]  # a path cannot be wrapped
+        self.assertLessEqual(max(map(len, overview.splitlines())), 80)
         for unknown, list in (("frobnicate", "help"), ("stock frobnicate", "help stock")):
             words = f'holdfast: unknown command "{unknown}"; to list the commands, run: holdfast {list}\n'
             self.assertEqual(holdfast("help", *unknown.split()).stderr.decode(), words)
