@@ -9,6 +9,7 @@ import argparse
 import ast
 import collections
 import difflib
+import functools
 import operator
 import pathlib
 import re
@@ -16,6 +17,7 @@ import subprocess
 import sys
 import tempfile
 import textwrap
+import tomllib
 from collections.abc import Callable, Iterable, Sequence
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
@@ -72,6 +74,37 @@ def codes(names: Iterable[str]) -> str:
 
 def paragraphs(*parts: str) -> str:
     return "\n\n".join(part for part in parts if part)
+
+
+# ---- links to the guides ----
+
+GUIDES = "tools/reference_guides.toml"
+
+
+def headings(page: str) -> dict[str, str]:
+    """Returns the headings of a page of the manual by their anchors, beginning with its title."""
+    found = re.findall(r"^#+ (.*)", (ROOT / "docs" / page).read_text(encoding="utf-8"), re.MULTILINE)
+    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-"): heading for heading in found}
+
+
+@functools.cache
+def guide_links() -> dict[str, str]:
+    links: dict[str, str] = {}
+    for target, names in tomllib.loads((ROOT / GUIDES).read_text(encoding="utf-8")).items():
+        page, _, anchor = target.partition("#")
+        titles = headings(page)
+        if anchor and anchor not in titles:
+            raise SourceError(f"{GUIDES} names {target}, but that page has no such section")
+        links |= dict.fromkeys(names, f"Guide: [{titles[anchor or next(iter(titles))]}](../{target})")
+    return links
+
+
+def guide(name: str) -> str:
+    """`name` is a method or a command."""
+    link = guide_links().get(name) or guide_links().get(name.split()[0])
+    if link is None:
+        raise SourceError(f"{name} has no guide. Add it to {GUIDES}.")
+    return link
 
 
 # ---- API ----
@@ -148,6 +181,7 @@ class ApiPage:
                 parts += [
                     f"### {method.name}",
                     self.comment(f"{name}.{method.name}"),
+                    guide(method.name),
                     self.message("Request", method.input_type[1:]),
                     self.message("Stream" if method.server_streaming else "Response", method.output_type[1:]),
                 ]
@@ -167,8 +201,9 @@ class ApiPage:
 def verdicts() -> str:
     cases = facts.verdicts_by_command(ROOT / "ledger/verdict_cases.md")
     everywhere = cases["Every command"]
+    explained = {heading: f"[{heading}](#{anchor})" for anchor, heading in headings("reference/verdicts.md").items()}
     rows = [
-        (verdict.name, str(verdict.http), verdict.words)
+        (explained.get(verdict.name, verdict.name), str(verdict.http), verdict.words)
         for verdict in facts.answers(ROOT / "support/base/include/base/verdicts.h", "VERDICTS")
     ]
     commands = [(name, ", ".join(sorted(found - everywhere))) for name, found in cases.items() if " " not in name]
@@ -217,7 +252,8 @@ def cli(build: pathlib.Path) -> str:
         own = [option for option in options[name] if option not in shared]
         named = [option[0].split()[0] for option in options[name] if option in shared]
         listed = [option_list(own), item("Shared", codes(named)) if named else ""]
-        parts += [f"### {name}", f"`{usage}`", wrap(summary[0].upper() + summary[1:]), "\n".join(filter(None, listed))]
+        parts += [f"### {name}", f"`{usage}`", wrap(summary[0].upper() + summary[1:]), guide(name)]
+        parts.append("\n".join(filter(None, listed)))
     return paragraphs(*parts)
 
 
