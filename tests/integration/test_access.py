@@ -52,7 +52,8 @@ def new_id():
 def documented_needs():
     """{"Ledger/GetStock": "read"} as the manual's table has it."""
     text = (SOURCES / "docs/reference/roles.md").read_text()
-    return dict(re.findall(r"(?m)^\| `(\w+/\w+)` \| `(\w+)` \|$", text))
+    rows = re.findall(r"(?m)^\| `(\w+)` \| (Ledger|Cluster) \| (.+) \|$", text)
+    return {f"{service}/{method}": need for need, service, methods in rows for method in methods.split(", ")}
 
 
 def every_method():
