@@ -15,9 +15,15 @@ export function href(path, query = {}) {
   return `#/${path.map(encodeURIComponent).join('/')}${parameters.size > 0 ? `?${parameters}` : ''}`;
 }
 
-/** Without a warehouse, or with 0, the page shows the first warehouse that has the SKU. @param {string} sku @param {number} warehouse */
+/** Without a warehouse, or with 0, the page shows the current store, or else the first warehouse that has the SKU. @param {string} sku @param {number} warehouse */
 export function stockHref(sku, warehouse) {
   return href(['stock', sku], { warehouse });
+}
+
+/** Whether the browser shows this address. @param {Address} address */
+export function isOpen({ path, query }) {
+  const shown = parse(location.hash);
+  return shown !== null && href(shown.path, Object.fromEntries(shown.query)) === href(path, Object.fromEntries(query));
 }
 
 /** Null: it is none. @param {string} hash @returns {Address | null} */

@@ -1,7 +1,10 @@
 // The controls that choose what a list shows. Their values are stored in the page's address.
-import { href } from "./address.js";
+import { href, isOpen } from "./address.js";
 import { el } from "./dom.js";
+import { lookupFilter } from "./forms/lookup_field.js";
+import { skuPrefixLookup } from "./lookups.js";
 import { ownWarehouses } from "./scope.js";
+import { chooseStore, currentStore } from "./store.js";
 import { warehouseName, warehouseNumbers } from "./warehouse_names.js";
 
 /** @typedef {import('./address.js').Address} Address */
@@ -30,37 +33,40 @@ export function select({ query }, name, label, choices) {
   return el("select", { name, "aria-label": label }, options);
 }
 
-/** The filter by the beginning of the SKU. @param {Address} address */
-export function skuPrefixField({ query }) {
-  const label = "SKU starts with";
-  const field = { name: "sku", type: "search", class: "finder", value: query.get("sku"), maxlength: 255 };
-  return el("input", { ...field, autocapitalize: "off", placeholder: label, "aria-label": label });
+/**
+ * A filter by a SKU or a lot. The address gets the ledger's spelling of what is typed.
+ * @param {Address} address @param {() => void} again
+ * @param {import('./lookups.js').Lookup} lookup @param {string} name @param {string} label
+ */
+export function lookupChoice(address, again, lookup, name, label) {
+  const attributes = { name, value: address.query.get(name), placeholder: label, "aria-label": label };
+  const { input, nodes } = lookupFilter(lookup, attributes, "input", (value) => {
+    // The user may have left the page meanwhile.
+    if (value !== (address.query.get(name) ?? "") && isOpen(address)) {
+      ask(address, name, value);
+      again();
+    }
+  });
+  return { input, nodes };
 }
 
-/** All warehouses, or one: a registered one, or the one in the address. A scoped user chooses one of their own. @param {Address} address @param {boolean} [isList] lists can show all of those */
-export function warehouseChoice({ query }, isList = false) {
+/** The filter by the beginning of the SKU. @param {Address} address @param {() => void} again */
+export const skuPrefixField = (address, again) =>
+  lookupChoice(address, again, skuPrefixLookup, "sku", "SKU starts with");
+
+/** Chooses the current store. A scoped user chooses one of their own. @param {Address} address @param {boolean} [isList] lists can show all of those */
+export function warehouseChoice(address, isList = false) {
   const own = ownWarehouses();
   const hasAll = own.length === 0 || (isList && own.length > 1);
-  const chosen = Number(query.get("warehouse") ?? (hasAll ? 0 : own[0]));
+  const chosen = currentStore(address) || (hasAll ? 0 : own[0]);
   const offered = own.length > 0 ? own : warehouseNumbers();
-  const numbers = new Set([...offered, chosen].filter(Boolean));
+  const numbers = new Set([...offered, currentStore(null), chosen].filter(Boolean));
+  const oninput = (/** @type {{target: HTMLSelectElement}} */ { target }) => chooseStore(Number(target.value));
   return el(
     "select",
-    { name: "warehouse", "aria-label": "Warehouse", hidden: numbers.size === 0 },
+    { name: "warehouse", "aria-label": "Warehouse", hidden: numbers.size === 0, oninput },
     hasAll && el("option", { value: "" }, "All warehouses"),
     [...numbers].map((value) => el("option", { value, selected: value === chosen }, warehouseName(value))),
-  );
-}
-
-/** Any warehouse can be a destination, also for a scoped user. @param {Address} address */
-export function destinationChoice({ query }) {
-  const chosen = Number(query.get("warehouse") ?? 0);
-  const numbers = new Set([...warehouseNumbers(), chosen].filter(Boolean));
-  return el(
-    "select",
-    { name: "warehouse", "aria-label": "Destination", hidden: numbers.size === 0 },
-    el("option", { value: "" }, "To any warehouse"),
-    [...numbers].map((value) => el("option", { value, selected: value === chosen }, `To ${warehouseName(value)}`)),
   );
 }
 
@@ -69,11 +75,14 @@ export function destinationChoice({ query }) {
  * @param {Address} address @param {() => void} again refreshes the page @param {HTMLElement[]} controls
  */
 export function filterForm(address, again, controls) {
-  const oninput = () => {
+  const oninput = (/** @type {{target: HTMLInputElement}} */ { target }) => {
+    if (target.matches("[data-lookup]")) {
+      return;
+    }
     // A default stays out of the address, because a link from here may lead to a page with another one.
     const values = new FormData(form);
     for (const [name, value] of values) {
-      if (value !== previous.get(name)) {
+      if (value !== previous.get(name) && !form.querySelector(`[name=${name}][data-lookup]`)) {
         ask(address, name, String(value));
       }
     }

@@ -40,6 +40,7 @@ import { deliver, listenToScanner, unlessScanned } from './scanning/scanner.js';
 import { reminders, showReminders } from './scanning/unsent.js';
 import { expireScope, loadScope, ownWarehouses } from './scope.js';
 import { hasEnded, showUser, takeRestartReason } from './session.js';
+import { keepStore } from './store.js';
 import { expireWarehouses, loadWarehouses, warehouseNumber } from './warehouse_names.js';
 import { countDown, counted } from './words.js';
 
@@ -291,7 +292,10 @@ if (reason !== '') {
   warn(reason);
 }
 // Pages need the warehouses' names, the user's scope and the node's status. If they cannot be read, the first refresh reports the failure.
-void Promise.allSettled([loadWarehouses(), loadScope(), loadStatus()]).then(() => {
+void Promise.allSettled([loadWarehouses(), loadScope(), loadStatus()]).then((results) => {
+  if (results.every(({ status }) => status === 'fulfilled')) {
+    keepStore();
+  }
   showVersionNotice();
   offerPages();
   addEventListener('hashchange', open);

@@ -102,6 +102,9 @@ export const managedWarehouses = () => warehousesOf(stockGrants().length > 0 ? s
 /** The warehouses in which the user may sell, or none if there is no such limit. */
 export const sellingWarehouses = () => warehousesOf(sellGrants());
 
+/** The warehouses in which the user may change stock or sell, or none if there is no such limit. */
+export const changeableWarehouses = () => warehousesOf([...stockGrants(), ...sellGrants()]);
+
 /** The warehouses in which a scoped user may see this SKU. @param {string} sku */
 export function ownWarehousesOf(sku) {
   const numbers = new Set(grants.map(({ warehouse }) => warehouse));

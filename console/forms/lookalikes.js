@@ -1,40 +1,38 @@
-// Questions about a new SKU or a barcode that another SKU seems to have already.
-import { unlessDenied } from "../calls.js";
+// Questions about a new SKU, barcode or channel that seems to exist already.
+import { groupBy } from "../imports/groups.js";
+import { knownChannels } from "../lookups.js";
 import { itemsWithBarcode } from "../scanning/codes.js";
-import { mayRead, ownWarehousesOf } from "../scope.js";
-import { readStockedSkus } from "../sku_list.js";
-import { nameText, someOf } from "../words.js";
+import { essenceOf, skusLike } from "../sku_list.js";
+import { nameText, number, someOf } from "../words.js";
 
-/** For each prefix. */
-const MAX_COMPARED = 50;
+const MAX_NAMED = 10;
 
-/** Without case, spaces and punctuation. @param {string} sku */
-const essenceOf = (sku) =>
-  sku
-    .normalize("NFKC")
-    .toUpperCase()
-    .replace(/[^\p{L}\p{N}]/gu, "");
+/** One question for all of these SKUs that are new, and look like an existing one or like each other. @param {string[]} skus */
+export async function skuDoubt(skus) {
+  const found = await skusLike(skus);
+  const existing = groupBy(found.skus, essenceOf);
+  const added = [...new Set(skus)].filter((sku) => essenceOf(sku) && !existing.get(essenceOf(sku))?.includes(sku));
+  const texts = [...groupBy(added, essenceOf)].flatMap(([essence, alike]) => {
+    const [names, others] = [alike, existing.get(essence) ?? []].map((some) => some.map(nameText));
+    if (others.length > 0) {
+      return names.map((name) => `${name} looks like the existing SKU ${someOf(others)}.`);
+    }
+    return names.slice(1).map((name) => `${name} looks like ${names[0]}, which is new too.`);
+  });
+  if (texts.length === 0) {
+    return found.hasMore && "Not all existing SKUs could be compared. Are the new SKUs spelled correctly?";
+  }
+  const more = texts.length > MAX_NAMED ? [`${number(texts.length - MAX_NAMED)} more look alike.`] : [];
+  const question = texts.length === 1 ? "Is it another product?" : "Are they different products?";
+  return [...texts.slice(0, MAX_NAMED), ...more, question].join(" ");
+}
 
-/** A search outside the user's roles would be logged as a denied call. @param {string} prefix */
-const isSearchable = (prefix) => prefix !== "" && (mayRead(prefix, 0) || ownWarehousesOf(prefix).length > 0);
-
-/** The ledger finds SKUs only by an exact prefix, so this tries the likely spellings. @param {string} sku */
-export async function skuDoubt(sku) {
-  const starts = [
-    sku,
-    sku.replace(/[\s_-]/g, ""),
-    ...["-", "_", " "].map((mark) => sku.replace(/[\s_-]/g, mark)),
-    sku.match(/^\p{L}+/u)?.[0] ?? sku,
-  ];
-  const prefixes = new Set(
-    starts.flatMap((start) => [start, start.toUpperCase(), start.toLowerCase()]).filter(isSearchable),
-  );
-  const lists = await Promise.all([...prefixes].map((prefix) => unlessDenied(readStockedSkus(prefix, MAX_COMPARED))));
-  const skus = new Set(lists.flatMap((list) => list?.rows ?? []).map((row) => row.sku));
-  const alike = skus.has(sku) ? [] : [...skus].filter((other) => essenceOf(other) === essenceOf(sku));
+/** @param {string | undefined} channel */
+export async function channelDoubt(channel) {
+  const others = channel ? (await knownChannels().like(channel)).found.filter((name) => name !== channel) : [];
   return (
-    alike.length > 0 &&
-    `${nameText(sku)} looks like the existing SKU ${someOf(alike.map(nameText))}. Is it another product?`
+    others.length > 0 &&
+    `The channel ${nameText(channel ?? "")} looks like ${someOf(others.map(nameText))}, but does not share its quotas. Is it another channel?`
   );
 }
 

@@ -2,7 +2,6 @@
 import { el } from "../dom.js";
 import { ledgerNow } from "../live.js";
 import { ownChannels } from "../scope.js";
-import { MAX_CHANNEL_LENGTH } from "../tasks/quotas.js";
 import { counted, nameText, timeText } from "../words.js";
 import {
   checkField,
@@ -15,8 +14,8 @@ import {
   Slip,
   textOf,
   timeOf,
-  wordField,
 } from "./fields.js";
+import { channelField } from "./lookup_field.js";
 
 /** @typedef {import('./task_dialog.js').Change} Change */
 
@@ -33,8 +32,6 @@ const FILLS = {
 
 /** A collapsed group of fields. A role that is limited to a channel gets that channel. @param {string[]} pools */
 export function termsFields(pools) {
-  const channels = ownChannels();
-  const channel = { value: channels[0], maxlength: MAX_CHANNEL_LENGTH, autocapitalize: "off" };
   /** @type {[string, string][]} */
   const poolChoices = pools.map((pool) => [pool, nameText(pool)]);
   const placement = [
@@ -57,7 +54,7 @@ export function termsFields(pools) {
       "div",
       { class: "stack" },
       fieldRow(
-        wordField("Channel", "channel", channels, channel),
+        channelField({ value: ownChannels()[0] }),
         selectField("If units are missing", "fill", Object.entries(FILLS)),
       ),
       pools.length > 0 && el("div", { class: "stack" }, placement),

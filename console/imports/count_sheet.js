@@ -6,6 +6,7 @@ import { checkField, field, fieldRow, hint, selectField, Slip, textOf, timeOf } 
 import { openTask } from "../forms/task_dialog.js";
 import { itemLabel } from "../items.js";
 import { readAll, readWhole } from "../paging.js";
+import { currentStore } from "../store.js";
 import { submissionBasis } from "../tasks/counts.js";
 import { levelsNow } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -75,6 +76,9 @@ function linesOf(rows) {
 /** @param {FileForm} form @param {FormData} data @returns {Promise<import('../forms/task_dialog.js').Plan>} */
 async function planSubmission(form, data) {
   const countId = textOf(data, "count");
+  if (countId === "") {
+    throw new Slip("No count is open in this store. Choose another store's count, or open one first.");
+  }
   const add = data.has("add");
   form.fixed = { "as-of": timeOf(data, "countedAt") ?? "" };
   const { counts: rows = [], hasUnreadLots = false } = await form.rows();
@@ -151,12 +155,16 @@ export async function submitCountSheet(form) {
   });
   /** @type {[string, string][]} */
   const choices = open.map(({ countId, warehouse }) => [countId, `${nameText(countId)} (${warehouseName(warehouse)})`]);
+  const proposed = open.find(({ warehouse }) => [0, warehouse].includes(currentStore()))?.countId;
+  if (proposed === undefined) {
+    choices.unshift(["", "Choose…"]);
+  }
   openTask({
     title: `Submit ${form.file.name}`,
     wide: true,
     fields: [
       form.node,
-      fieldRow(selectField("Count", "count", choices), countedAt),
+      fieldRow(selectField("Count", "count", choices, proposed), countedAt),
       ...(next === "" ? [] : [hint(`Only the first ${number(MAX_COUNTS_READ)} counts were searched for open ones.`)]),
       checkField("Add to quantities that were submitted before, as for a second shelf", "add"),
     ],

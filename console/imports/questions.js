@@ -21,12 +21,8 @@ function blankField({ needs, value = "" }, name, headings) {
     const choices = headings.filter(Boolean).map((heading) => [heading.replaceAll(",", ""), heading]);
     return selectField(`Column for ${fieldLabel(subject)}`, name, [["", "Choose…"], ...choices]);
   }
-  const field = warehouseField(subject ? `Warehouse for “${subject}”` : "Warehouse for rows without one", name);
   // No warehouse is proposed, so that a hasty click cannot put several locations into the first one.
-  const select = /** @type {HTMLSelectElement} */ (field.querySelector("select"));
-  select.prepend(el("option", { value: "" }, "Choose…"));
-  select.value = "";
-  return field;
+  return warehouseField(subject ? `Warehouse for “${subject}”` : "Warehouse for rows without one", name, 0);
 }
 
 /** @param {Remedy[]} blanks @param {string[]} names of their controls @param {HTMLElement} node @returns {Promise<Remedy[]>} */

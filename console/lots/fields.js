@@ -1,7 +1,8 @@
 // The fields for a lot and its expiry date.
-import { CallError, newId } from "../calls.js";
+import { CallError } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { field, fieldRow, Slip, textOf } from "../forms/fields.js";
+import { suggestingField } from "../forms/lookup_field.js";
 import { itemsWithGtin } from "../scanning/codes.js";
 import { expiryOf, labelText, looksLikeGs1, parseGs1 } from "../scanning/gs1.js";
 import { nameText } from "../words.js";
@@ -17,18 +18,15 @@ export const inputOf = (labelled) => /** @type {HTMLInputElement} */ (labelled.q
 
 /** Suggests the lots in stock. @param {Key} key warehouse 0: all @param {Attributes} [attributes] */
 export function lotField({ sku, warehouse }, attributes = {}) {
-  const choices = el("datalist", { id: newId() });
-  const onfocus = async () => {
-    const [rows] = await Promise.allSettled([readLotStock({ sku, warehouse })]); // the preview reports a failure
-    const lots = new Map(rows.status === "fulfilled" ? rows.value.map((row) => [row.lot, row]) : []);
+  /** @type {ReturnType<typeof readLotStock> | undefined} */
+  let stock;
+  const suggest = async () => {
+    const lots = new Map((await (stock ??= readLotStock({ sku, warehouse }))).map((row) => [row.lot, row]));
     lots.delete("");
-    fill(
-      choices,
-      [...lots].map(([value, row]) => el("option", { value }, `${row.expires} ${statusOf(row)[0]}`)),
-    );
+    return [...lots].map(([value, row]) => ({ value, label: `${row.expires} ${statusOf(row)[0]}` }));
   };
-  const own = { list: choices.id, maxlength: MAX_LOT_LENGTH, autocapitalize: "off", onfocus };
-  return field("Lot", "lot", { ...own, ...attributes }, choices);
+  const own = { maxlength: MAX_LOT_LENGTH, onfocus: () => (stock = undefined) };
+  return suggestingField("Lot", "lot", suggest, { ...own, ...attributes });
 }
 
 /** @param {Attributes} [attributes] */

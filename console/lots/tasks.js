@@ -2,6 +2,7 @@
 import { el } from "../dom.js";
 import { planEdits } from "../forms/edits.js";
 import { field, hint, quantityField, selectField, Slip, textOf, trimmedOf } from "../forms/fields.js";
+import { skuField, skuOf } from "../forms/lookup_field.js";
 import { openTask } from "../forms/task_dialog.js";
 import { levelsNow } from "../tasks/levels.js";
 import { conditions, planMark } from "../tasks/stock.js";
@@ -35,14 +36,14 @@ export function addLot() {
     title: "Add lot",
     fields: [
       el("p", {}, "Use this only if units were refused because their lot's name resembles that of another lot."),
-      field("SKU", "sku", { required: true, autofocus: true, autocapitalize: "off" }),
+      skuField(),
       field("Lot", "lot", { required: true, autocapitalize: "off" }),
       expiryField({}),
     ],
     reasons: ["NEW"],
     reason: "NEW",
     async plan(data) {
-      const key = { sku: trimmedOf(data, "sku", "SKU"), lot: trimmedOf(data, "lot", "Lot") };
+      const key = { sku: await skuOf(data), lot: trimmedOf(data, "lot", "Lot") };
       const dates = expiryFields(textOf(data, "expires"));
       if (await lotNow(key.sku, key.lot)) {
         throw new Slip(`Lot ${lotText(key)} already exists.`);

@@ -1,13 +1,15 @@
 // Changes of stocks that one person may not make alone: what waits for another one, who can say yes or no here.
 import { itemColumn, warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
+import { filterForm, warehouseChoice } from '../filter.js';
 import { heading, panel, primaryAction } from '../page.js';
 import { readAll } from '../paging.js';
 import { mayStockSome } from '../scope.js';
 import { Selection } from '../selection.js';
+import { currentStore } from '../store.js';
 import { Table } from '../table.js';
 import { approveAdjustment, approveMany, commandLabel, commandText, mayApprove, mayReject, rejectAdjustment } from '../tasks/approvals.js';
-import { change, left, name, number } from '../words.js';
+import { change, counted, left, name, number } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
 
@@ -50,8 +52,11 @@ export function pendingTable(title, first = []) {
   return new Table(title, [...first, ...columns], keyOf, 'No pending adjustments.');
 }
 
-/** @returns {import('../page.js').Page} */
-export function approvalsPage() {
+/** A request for a transfer names one warehouse, but concerns both ends. @param {number} store 0: all */
+export const concerning = (store) => (/** @type {WaitingAdjustment} */ row) => [0, row.warehouse].includes(store) || row.transferId !== '';
+
+/** @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
+export function approvalsPage(address, again) {
   const approve = primaryAction('Approve selected', 'a', () => approveMany(selection.rows));
   /** @type {Selection<WaitingAdjustment>} */
   const selection = new Selection(keyOf, (count) => {
@@ -60,13 +65,17 @@ export function approvalsPage() {
   });
   const table = pendingTable('Approvals', [selection.column]);
   selection.follow(table);
+  const filter = filterForm(address, again, [warehouseChoice(address, true)]);
+  const elsewhere = el('p', { class: 'note' });
   return {
     title: 'Approvals',
-    node: el('div', {}, heading('Approvals', table.saver, mayStockSome() && approve), panel([table.finder], selection.allBox, table.node)),
+    node: el('div', {}, heading('Approvals', table.saver, mayStockSome() && approve), panel([filter, table.finder], elsewhere, selection.allBox, table.node)),
     async refresh(signal) {
       const { rows, next } = await readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal);
       table.setPartial(next !== '' && { advice: ['For all of them, run ', el('code', {}, 'holdfast stock waiting'), '.'] });
-      await table.show(rows);
+      const own = rows.filter(concerning(currentStore(address)));
+      fill(elsewhere, own.length < rows.length && `${counted(rows.length - own.length, 'more change is', 'more changes are')} pending in other warehouses.`);
+      await table.show(own);
     },
     heeds: () => true, // what begins to wait is no change yet
   };

@@ -1,13 +1,15 @@
 // What happens, as it happens; and what has happened before, page by page.
-import { href } from '../address.js';
+import { href, isOpen } from '../address.js';
 import { el, fill } from '../dom.js';
 import { filterForm, warehouseChoice } from '../filter.js';
+import { lookupFilter } from '../forms/lookup_field.js';
 import { activityChoice, activityFilter, historyTable } from '../history.js';
 import { List, MAX_ARRANGED_ROWS } from '../list.js';
+import { skuLookup } from '../lookups.js';
 import { heading, panel } from '../page.js';
 import { dayRange } from '../reports/period.js';
-import { ownWarehouses } from '../scope.js';
 import { readSums } from '../stock_sums.js';
+import { currentStore, storeOfSku } from '../store.js';
 import { EXPORT_ADVICE } from '../table.js';
 import { inWarehouse, warehouseName } from '../warehouse_names.js';
 import { name, nameText, number, someOf } from '../words.js';
@@ -29,7 +31,7 @@ function merge(rows, most = SHOWN_MOST) {
 /** Of everything, or of one stock. @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function changesPage(address, again) {
   const sku = address.query.get('sku') ?? '';
-  const chosen = () => Number(address.query.get('warehouse') ?? 0);
+  const chosen = () => currentStore(address);
   /** The one that is shown; 0: all. */
   let warehouse = chosen();
   const table = historyTable('Changes', sku ? ['SKU', 'Warehouse'] : []);
@@ -49,18 +51,23 @@ export function changesPage(address, again) {
   }
   const filter = filterForm(address, again, [places, activity, day('since', 'From'), day('until', 'To')]);
   let shownRange = '';
-  const skuInput = el('input', { type: 'search', name: 'sku', value: sku, placeholder: 'SKU', 'aria-label': 'SKU', maxlength: 255, autocapitalize: 'off' });
   // The columns depend on the SKU, so another one opens another page.
-  const openSku = () => (location.hash = href(['changes'], { ...Object.fromEntries(address.query), from: '', sku: skuInput.value }));
-  const skuForm = el('form', { class: 'filter', onchange: openSku, onsubmit: (event) => (event.preventDefault(), openSku()) }, skuInput);
+  const skuFilter = lookupFilter(skuLookup, { name: 'sku', value: sku, placeholder: 'SKU, name or barcode', 'aria-label': 'SKU', class: false }, 'change', (value, isInitial) => {
+    if (value !== sku && isOpen(address)) {
+      location[isInitial ? 'replace' : 'assign'](href(['changes'], { ...Object.fromEntries(address.query), from: '', sku: value }));
+    }
+  });
+  const skuForm = el('form', { class: 'filter', onsubmit: (event) => event.preventDefault() }, skuFilter.nodes);
   const place = el('span');
   const elsewhere = el('p', { class: 'note' });
 
   /** The ledger lists the changes of a SKU for one warehouse. Without a choice, that is the first one that has it. @param {AbortSignal} signal */
   async function chooseWarehouse(signal) {
-    const stocked = sku ? (await readSums([sku], signal))[0].places.flatMap(({ stock }) => stock?.warehouse ?? []) : [];
+    const [sum] = sku ? await readSums([sku], signal) : [];
+    const stocked = sum?.places.flatMap(({ stock }) => stock?.warehouse ?? []) ?? [];
     signal.throwIfAborted();
-    warehouse = chosen() || (sku ? (stocked[0] ?? ownWarehouses()[0] ?? 1) : 0);
+    warehouse = sum ? storeOfSku(address, sku, sum) : chosen();
+    fill(table.empty, sku && !stocked.includes(warehouse) ? `This SKU is not stocked${inWarehouse(warehouse)}.` : table.whenEmpty);
     const others = stocked.filter((each) => each !== warehouse).map((each) => warehouseName(each));
     if (sku && [...places.options].some(({ value }) => value === String(warehouse))) {
       places.value = String(warehouse);

@@ -3,7 +3,7 @@ import { href } from "../address.js";
 import { read } from "../calls.js";
 import { actorColumn, itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
-import { choice, filterForm } from "../filter.js";
+import { choice, filterForm, warehouseChoice } from "../filter.js";
 import { Slip } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
 import { itemLabel } from "../items.js";
@@ -14,6 +14,7 @@ import { LOT_CHECK } from "../lots/unverified.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { mayStock, mayStockSome } from "../scope.js";
+import { currentStore } from "../store.js";
 import { Table } from "../table.js";
 import { cancelCount, openCount, submitAndPost, submitCount } from "../tasks/counts.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -68,9 +69,13 @@ export function countsPage(address, again) {
       "div",
       {},
       heading("Counts", table.saver, mayStockSome() && resumable("open", primaryAction("Open count", "n", openCount))),
-      panel([table.finder], list.node),
+      panel([filterForm(address, again, [warehouseChoice(address, true)]), table.finder], list.node),
     ),
-    refresh: (signal) => list.show("ListCounts", "counts", {}, signal),
+    refresh(signal) {
+      const store = currentStore(address);
+      list.keep = store === 0 ? undefined : ({ warehouse }) => warehouse === store;
+      return list.show("ListCounts", "counts", {}, signal);
+    },
   };
 }
 

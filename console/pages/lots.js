@@ -2,15 +2,17 @@
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { notForImportColumn } from "../exports.js";
-import { choice, filterForm, warehouseChoice } from "../filter.js";
+import { choice, filterForm, lookupChoice, skuPrefixField, warehouseChoice } from "../filter.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
+import { lotLookup } from "../lookups.js";
 import { expiredPart } from "../lots/expired.js";
 import { DAY_MS, hasExpired, lotLink, readLotStock, statusOf } from "../lots/records.js";
 import { addLot, writeOffLot } from "../lots/tasks.js";
 import { CANNOT_TELL, countButton, readUnverified, reasonText, unlessFailed } from "../lots/unverified.js";
 import { action, heading, mark, panel, section } from "../page.js";
 import { mayEditSomeItems, mayStock } from "../scope.js";
+import { currentStore } from "../store.js";
 import { Table } from "../table.js";
 import { keyText } from "../tasks/levels.js";
 import { counted, dayText, nameText } from "../words.js";
@@ -172,17 +174,6 @@ function horizon(days) {
 
 /** @param {Address} address @param {() => void} again */
 function filters(address, again) {
-  /** @param {string} name @param {string} label */
-  const search = (name, label) =>
-    el("input", {
-      name,
-      type: "search",
-      class: "finder",
-      value: address.query.get(name),
-      placeholder: label,
-      "aria-label": label,
-      autocapitalize: "off",
-    });
   const periods = [...new Set([7, 14, 30, 90, 180, daysOf(address)])].map((value) =>
     el("option", { value, selected: value === daysOf(address) }, `Within ${counted(value, "day")}`),
   );
@@ -195,9 +186,10 @@ function filters(address, again) {
     ["blocked", "Blocked"],
     ["all", "All"],
   ]);
-  const lot = search("lot", "Exact lot");
-  const form = filterForm(address, again, [views, days, warehouse, search("sku", "SKU starts with"), lot]);
-  return { form, days, warehouse, lot };
+  const lots = lotLookup(() => address.query.get("sku") ?? "");
+  const lot = lookupChoice(address, again, lots, "lot", "Lot");
+  const fields = [...skuPrefixField(address, again).nodes, ...lot.nodes];
+  return { form: filterForm(address, again, [views, days, warehouse, ...fields]), days, warehouse, lot: lot.input };
 }
 
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
@@ -216,7 +208,7 @@ export function lotsPage(address, again) {
   const { form, days, warehouse, lot } = filters(address, again);
   const [tools, body] = [el("span"), el("div")];
 
-  const chosenWarehouse = () => Number(address.query.get("warehouse") ?? 0);
+  const chosenWarehouse = () => currentStore(address);
 
   /** The list, the filter and the text for no rows. @returns {[List, object, string]} */
   function view() {
@@ -242,7 +234,7 @@ export function lotsPage(address, again) {
         return [
           inStock,
           place,
-          address.query.has("lot") ? "This lot is not in stock. Sold-out lots are under All." : NO_LOTS,
+          address.query.has("lot") ? "No such lot is in stock here. Sold-out lots are under All." : NO_LOTS,
         ];
     }
   }

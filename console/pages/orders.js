@@ -8,6 +8,7 @@ import { List } from '../list.js';
 import { heading, panel, primaryAction, resumable } from '../page.js';
 import { latestFirst, recentOrders } from '../recent_orders.js';
 import { maySell } from '../scope.js';
+import { currentStore } from '../store.js';
 import { EXPORT_ADVICE, Table } from '../table.js';
 import { newOrderTask } from '../tasks/new_order.js';
 import { orderStatus } from '../terms.js';
@@ -143,10 +144,10 @@ export function ordersPage(address, again) {
     title: sku ? `Orders with ${nameText(sku)}` : 'Orders',
     node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', table.saver, create), panel([filter, table.finder], list.node)),
     async refresh(signal) {
-      key.warehouse = Number(address.query.get('warehouse') ?? 0);
+      key.warehouse = currentStore(address);
       await Promise.all([show(address.query.get('state') ?? 'ACTIVE', signal), create && newOrder.refresh(signal)]);
     },
-    warehouse: () => Number(address.query.get('warehouse') ?? 0),
+    warehouse: () => currentStore(address),
     heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId !== '' && [0, row.warehouse].includes(key.warehouse)),
   };
 }

@@ -17,6 +17,7 @@ import { topBars } from "../reports/kinds.js";
 import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
 import { readSummary, ReportTimeout } from "../reports/reader.js";
 import { mayStock, mayStockSome, ownWarehouses } from "../scope.js";
+import { currentStore } from "../store.js";
 import { Table } from "../table.js";
 import { heldLines } from "../tasks/orders.js";
 import { keyText, unitsOf } from "../tasks/levels.js";
@@ -25,6 +26,7 @@ import { addSku } from "../tasks/stock.js";
 import { expectDelivery, moveStock } from "../tasks/transfers.js";
 import { warehouses } from "../warehouse_names.js";
 import { change, counted, elapsed, name, number, span, updatedAgo } from "../words.js";
+import { concerning } from "./approvals.js";
 import { troublesOf } from "./nodes.js";
 import { orderColumns } from "./orders.js";
 import { goingTo, MAX_SEARCHED_PAGES, transferColumns } from "./transfers.js";
@@ -93,7 +95,7 @@ const confirmedColumns = [
 ];
 
 /** 0: all. @param {Address} address */
-const chosenWarehouse = ({ query }) => Number(query.get("warehouse") ?? ownWarehouses()[0] ?? 0);
+const chosenWarehouse = (address) => currentStore(address) || (ownWarehouses()[0] ?? 0);
 
 /** @param {string} target */
 const viewAll = (target) => el("a", { href: target }, "View all");
@@ -305,10 +307,10 @@ const APPROVALS = {
   columns: approvalColumns,
   key: (row) => String(row.adjustment),
   whenEmpty: "No adjustments await approval.",
-  target: () => "#/approvals",
+  target: (warehouse) => href(["approvals"], { warehouse }),
   async read(warehouse, signal) {
     const list = await readAll("ListWaitingAdjustments", "adjustments", {}, MAX_COUNTED, signal);
-    const rows = list.rows.filter((row) => [0, row.warehouse].includes(warehouse));
+    const rows = list.rows.filter(concerning(warehouse));
     return { ...list, rows, restMs: list.rows.length > MAX_POLLED_ROWS ? COSTLY_REST_MS : POLL_MS };
   },
   describe: (rows) => ["large adjustments", rows.length > 0 ? "warn" : ""],

@@ -15,6 +15,7 @@ import { summaryOf } from "../reports/summary.js";
 import { reportTabs } from "../reports/tabs.js";
 import { mayStockSome, withinScope } from "../scope.js";
 import { Selection } from "../selection.js";
+import { currentStore } from "../store.js";
 import { EXPORT_ADVICE, Table } from "../table.js";
 import { elapsed, number } from "../words.js";
 import { timeCell } from "../workbook.js";
@@ -83,7 +84,7 @@ export function reportPage(address, again) {
   const { query } = address;
   const request = () => ({
     kind: kind.kind,
-    warehouse: Number(query.get("warehouse") ?? 0),
+    warehouse: currentStore(address),
     skuPrefix: query.get("sku") ?? "",
     ...(kind.days && Number(query.get("days") ?? kind.days) === kind.days ? {} : periodOf(address, USUAL_DAYS)),
     ...(kind.isByOccurred ? {} : basisOf(address, kind.hasCutOff)),
@@ -115,7 +116,7 @@ export function reportPage(address, again) {
     warehouseChoice(address),
     ...(kind.isByOccurred ? [] : basisChoice(address, kind.hasCutOff)),
     ...(kind.controls?.(address) ?? []),
-    skuPrefixField(address),
+    ...skuPrefixField(address, again).nodes,
   ]);
   const [basis, period] = [el("span"), el("span")];
   const menu = reportTabs(address, name);

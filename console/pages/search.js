@@ -10,7 +10,7 @@ import { heading, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { itemsWithBarcode, matchLabel } from "../scanning/codes.js";
 import { GROUP_SEPARATOR, looksLikeGs1 } from "../scanning/gs1.js";
-import { readStockedSkus } from "../sku_list.js";
+import { fitsId, skusStartingWith, spellings } from "../sku_list.js";
 import { readSums } from "../stock_sums.js";
 import { Table } from "../table.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -24,7 +24,6 @@ import { closedTransfer, transferColumns } from "./transfers.js";
 /** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
 
 const MAX_SKUS = 30;
-const MAX_ID_BYTES = 255;
 const MAX_ORDERS = 20;
 const MIN_ID_PART = 3;
 const RECENT_CHANGES = 2000;
@@ -50,7 +49,7 @@ async function ifPossible(lookup) {
 }
 
 /** @param {string} text */
-const isSearchable = (text) => text.trim() !== "" && new TextEncoder().encode(text).length <= MAX_ID_BYTES;
+const isSearchable = (text) => text.trim() !== "" && fitsId(text);
 
 /** @param {string} method @param {string} part @param {object} request @param {AbortSignal} [signal] @returns {Promise<string[]>} */
 async function skusOf(method, part, request, signal) {
@@ -88,9 +87,6 @@ async function findTransfer(transferId, signal) {
   const reply = await ifPossible(read("GetTransfer", { transferId }, signal));
   return reply?.transfer ?? ifPossible(closedTransfer(transferId, signal));
 }
-
-/** Ids are case-sensitive, but people type them in lower case. @param {string} text */
-const spellings = (text) => [...new Set([text, text.trim(), text.trim().toUpperCase(), text.trim().toLowerCase()])];
 
 /** The address of a GS1 barcode's lot, or else of its SKU, or the reason why it has neither. @param {string} code */
 async function lookUpLabel(code) {
@@ -142,14 +138,15 @@ async function withSums(skus, maxLevels, signal) {
 
 /** @param {string} text @param {number} maxLevels @param {AbortSignal} signal */
 async function findSkus(text, maxLevels, signal) {
-  const [barcoded, stocked, named] = await Promise.all([
+  const [barcoded, stocked = { skus: [], hasMore: false }, named] = await Promise.all([
     barcodedSkus(text),
-    Promise.all(spellings(text).map((prefix) => ifPossible(readStockedSkus(prefix, MAX_SKUS + 1, signal)))),
+    ifPossible(skusStartingWith(text, MAX_SKUS + 1, signal)),
     /[\p{L}\p{N}]/u.test(text) ? itemSkus({ query: text }, signal) : [],
   ]);
-  const prefixed = stocked.flatMap((list) => list?.rows.map(({ sku }) => sku) ?? []);
-  const skus = [...new Set([...barcoded, ...prefixed, ...named])];
-  const hasMore = skus.length > MAX_SKUS || stocked.some((list) => list?.next);
+  // The exact spelling may sort after many others.
+  const exact = stocked.hasMore ? await skusOf("ListStock", "stocks", { skuPrefix: text, retiredToo: true }, signal) : [];
+  const skus = [...new Set([...barcoded, ...exact, ...stocked.skus, ...named])];
+  const hasMore = skus.length > MAX_SKUS || stocked.hasMore;
   return { sums: await withSums(skus.slice(0, MAX_SKUS), maxLevels, signal), hasMore };
 }
 

@@ -10,8 +10,9 @@ import { durationText } from '../lots/policies.js';
 import { action, facts, heading, primaryAction, section } from '../page.js';
 import { readAll } from '../paging.js';
 import { drawPast } from '../past.js';
-import { mayStock, ownWarehouses } from '../scope.js';
+import { mayStock } from '../scope.js';
 import { readSums } from '../stock_sums.js';
+import { currentStore, storeOfSku } from '../store.js';
 import { Table } from '../table.js';
 import { editItem } from '../tasks/catalog.js';
 import { editPolicy } from '../tasks/policies.js';
@@ -132,8 +133,7 @@ async function holdersOf(stock, signal) {
 /** @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function stockPage(address, again) {
   const sku = address.path[1] ?? '';
-  const asked = Number(address.query.get('warehouse') ?? 0);
-  const key = { sku, warehouse: asked || 1 };
+  const key = { sku, warehouse: currentStore(address) || 1 };
   /** @type {Stock | undefined} */
   let stock;
   /** @type {Item | undefined} */
@@ -177,7 +177,7 @@ export function stockPage(address, again) {
   /** @param {AbortSignal} signal */
   async function refresh(signal) {
     const [total] = await readSums([sku], signal);
-    key.warehouse = asked || (total.places[0]?.stock?.warehouse ?? ownWarehouses()[0] ?? 1);
+    key.warehouse = storeOfSku(address, sku, total);
     allOrders.href = href(['orders'], key);
     allChanges.href = href(['changes'], activity.value ? { ...key, activity: activity.value } : key);
     const latest = readAll('ListHistory', 'rows', { ...key, newestFirst: true }, activity.value ? SEARCHED_ROWS : ROWS, signal);

@@ -1,8 +1,8 @@
 // Stocks: all of them, those that begin like this, those that want somebody's attention.
-import { href, stockHref } from '../address.js';
+import { stockHref } from '../address.js';
 import { warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
-import { choice, filterForm, warehouseChoice } from '../filter.js';
+import { choice, filterForm, skuPrefixField, warehouseChoice } from '../filter.js';
 import { Slip } from '../forms/fields.js';
 import { exportedColumn, warnIfNotImportable } from '../imports/exported.js';
 import { itemName } from '../items.js';
@@ -13,12 +13,13 @@ import { action, heading, panel, primaryAction } from '../page.js';
 import { readAll } from '../paging.js';
 import { mayStock, mayStockSome } from '../scope.js';
 import { Selection } from '../selection.js';
+import { currentStore } from '../store.js';
 import { EXPORT_ADVICE, Table } from '../table.js';
 import { keyText } from '../tasks/levels.js';
 import { editPolicies } from '../tasks/policies.js';
 import { addSku } from '../tasks/stock.js';
 import { moveStock } from '../tasks/transfers.js';
-import { importableName } from '../warehouse_names.js';
+import { importableName, inWarehouse } from '../warehouse_names.js';
 import { counted, name, number } from '../words.js';
 
 /** @typedef {import('../address.js').Address} Address */
@@ -95,21 +96,12 @@ const columns = [
   exportedColumn,
 ];
 
-/** SKUs are told apart by their case, and people type them in lower case. @param {string} sku @param {AbortSignal} signal */
-async function inOtherCase(sku, signal) {
-  for (const other of [sku.toUpperCase(), sku.toLowerCase()]) {
-    if (other !== sku && (await readAll('ListStock', 'stocks', { skuPrefix: other }, 1, signal)).rows.length > 0) {
-      return other;
-    }
-  }
-  return '';
-}
-
 /** @param {Address} address */
-function requestOf({ query }) {
+function requestOf(address) {
+  const { query } = address;
   return {
     skuPrefix: query.get('sku') ?? '',
-    warehouse: Number(query.get('warehouse') ?? 0),
+    warehouse: currentStore(address),
     lowStockOnly: query.get('show') === 'low',
     overcommittedOnly: query.get('show') === 'overcommitted',
     retiredToo: query.get('show') === 'retired',
@@ -180,7 +172,8 @@ export function stocksPage(address, again) {
   const showList = withNamedStock(address, list);
   selection.follow(table);
   table.finder.placeholder = 'Filter by name';
-  const prefix = { name: 'sku', type: 'search', class: 'finder', value: address.query.get('sku'), maxlength: 255, autocapitalize: 'off' };
+  const prefix = skuPrefixField(address, again);
+  prefix.input.setAttribute('aria-keyshortcuts', 'f');
   const filter = filterForm(address, again, [
     choice(address, 'show', 'Filter inventory', [
       ['', 'All'],
@@ -189,7 +182,7 @@ export function stocksPage(address, again) {
       ['retired', 'Include retired'],
     ]),
     warehouseChoice(address, true),
-    el('input', { ...prefix, placeholder: 'SKU starts with', 'aria-label': 'SKU starts with', 'aria-keyshortcuts': 'f' }),
+    ...prefix.nodes,
   ]);
   const policies = action('Edit policies', 'p', () => editPoliciesOf(address, table, selection.rows));
   const tools = [table.saver, ...(mayStockSome() ? [policies, action('Move stock', 'm', () => moveStock()), primaryAction('Add SKU', 'n', addSku)] : [])];
@@ -199,9 +192,9 @@ export function stocksPage(address, again) {
     async refresh(signal) {
       const asked = requestOf(address);
       await showList(signal);
-      const other = table.rows.length === 0 && asked.skuPrefix !== '' && (await inOtherCase(asked.skuPrefix, signal));
-      const isAsked = Object.values(asked).some(Boolean);
-      fill(table.empty, isAsked ? 'No matching SKUs.' : 'No inventory yet. Add a SKU, or import a sheet.', other && [' Did you mean ', el('a', { href: href(['stocks'], { sku: other }) }, name(other)), '?']);
+      const isAsked = Object.values({ ...asked, warehouse: 0 }).some(Boolean);
+      const none = asked.warehouse ? `No inventory${inWarehouse(asked.warehouse)} yet.` : 'No inventory yet.';
+      fill(table.empty, isAsked ? 'No matching SKUs.' : `${none} Add a SKU, or import a sheet.`);
     },
     heeds: () => true,
     warehouse: () => requestOf(address).warehouse,

@@ -3,7 +3,7 @@ import { href } from "../address.js";
 import { read, unlessUnsupported } from "../calls.js";
 import { actorColumn, itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
-import { choice, destinationChoice, filterForm } from "../filter.js";
+import { choice, filterForm, warehouseChoice } from "../filter.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
 import { lotsColumn } from "../lots/records.js";
@@ -11,6 +11,7 @@ import { action, facts, heading, mark, panel, primaryAction, resumable, section 
 import { readAll } from "../paging.js";
 import { deliver, takeScans } from "../scanning/scanner.js";
 import { mayRead, mayStock, mayStockSome, ownWarehouses } from "../scope.js";
+import { currentStore } from "../store.js";
 import { Table } from "../table.js";
 import { cancelTransfer, expectDelivery, moveStock, pendingTexts, receiveTransfer } from "../tasks/transfers.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -21,38 +22,16 @@ import { dayText, name, nameText, number, someOf, time } from "../words.js";
 /** @typedef {import('../messages.d.ts').TransferProgress} Progress */
 /** @template Row @typedef {import('../table.js').Column<Row>} Column */
 
-/** Lists have no lines, so the search for a SKU reads each transfer. */
 const MAX_SEARCHED = 1000;
 export const MAX_SEARCHED_PAGES = 5;
 /** Of one stock level, while the transfer was open. */
 const MAX_HISTORY_ROWS = 10000;
 const MAX_SOURCES_NAMED = 3;
-const MAX_DETAILED = 100;
 
 /** @param {Transfer} transfer */
 function sourceText({ fromOutside, lines, progress }) {
   const sources = new Set([...progress, ...lines].map(({ warehouse }) => warehouseName(warehouse)));
-  return fromOutside ? "Supplier" : someOf([...sources], MAX_SOURCES_NAMED) || "Warehouse";
-}
-
-/** A list has neither the lines nor the sources of a closed transfer, so the first ones are read singly, once each. */
-class ClosedDetails {
-  /** @type {Map<string, Transfer>} */
-  #known = new Map();
-
-  /** @param {Transfer[]} rows @param {AbortSignal} signal */
-  async complete(rows, signal) {
-    /** @param {Transfer} row */
-    const keyOf = (row) => `${row.closedAt} ${row.transferId}`;
-    const known = new Map();
-    for (const row of rows.filter(({ closedAt }) => closedAt).slice(0, MAX_DETAILED)) {
-      const whole = this.#known.get(keyOf(row)) ?? (await closedTransfer(row.transferId, signal)) ?? row;
-      this.#known.set(keyOf(row), whole); // survives a refresh that is aborted
-      known.set(keyOf(row), whole);
-    }
-    this.#known = known;
-    return rows.map((row) => known.get(keyOf(row)) ?? row);
-  }
+  return fromOutside ? "Supplier" : someOf([...sources], MAX_SOURCES_NAMED);
 }
 
 /** @param {Progress | undefined} progress */
@@ -120,22 +99,20 @@ export const transferColumns = {
 export const goingTo = (warehouse) =>
   warehouse === 0 ? undefined : (/** @type {Transfer} */ row) => row.toWarehouse === warehouse;
 
+/** @param {number} store 0: any */
+const fromOrTo = (store) =>
+  store === 0
+    ? undefined
+    : (/** @type {Transfer} */ { toWarehouse, fromOutside, progress, lines }) =>
+        toWarehouse === store || (!fromOutside && [...progress, ...lines].some(({ warehouse }) => warehouse === store));
+
 /** The transfers that bring a SKU to a warehouse; 0: to any. @param {string} sku @param {number} warehouse @param {AbortSignal} signal */
 async function transfersOf(sku, warehouse, signal) {
-  /** @type {{rows: Transfer[], next: string}} */
-  const { rows, next } = await readAll("ListTransfers", "transfers", {}, MAX_SEARCHED, signal, {
-    keep: goingTo(warehouse),
-    maxPages: MAX_SEARCHED_PAGES,
-  });
-  const found = [];
-  for (const { transferId } of rows) {
-    /** @type {import('../messages.d.ts').GetTransferResponse} */
-    const { transfer } = await read("GetTransfer", { transferId }, signal);
-    if (transfer?.lines.some((line) => line.sku === sku)) {
-      found.push(transfer);
-    }
-  }
-  return { found, isPartial: next !== "" };
+  /** @param {Transfer} transfer */
+  const keep = ({ toWarehouse, lines }) => [0, toWarehouse].includes(warehouse) && lines.some((line) => line.sku === sku);
+  const reading = { keep, maxPages: MAX_SEARCHED_PAGES };
+  const { rows, next } = await readAll("ListTransfers", "transfers", { withLines: true }, MAX_SEARCHED, signal, reading);
+  return { found: rows, isPartial: next !== "" };
 }
 
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
@@ -148,7 +125,6 @@ export function transfersPage(address, again) {
     "No deliveries or transfers found.",
   );
   const list = new List(address, table, again);
-  const details = new ClosedDetails();
   const states = choice(address, "state", "Filter transfers", [
     ["", "In transit"],
     ["closed", "Closed"],
@@ -169,24 +145,22 @@ export function transfersPage(address, again) {
       "div",
       {},
       heading(sku ? ["Transfers of ", name(sku)] : "Transfers", table.saver, ...(mayStockSome() ? tasks : [])),
-      panel([!sku && filterForm(address, again, [states, destinationChoice(address)]), table.finder], list.node),
+      panel([!sku && filterForm(address, again, [states, warehouseChoice(address, true)]), table.finder], list.node),
     ),
     async refresh(signal) {
-      const warehouse = Number(address.query.get("warehouse") ?? 0);
+      const warehouse = currentStore(address);
       if (sku) {
         const { found, isPartial } = await transfersOf(sku, warehouse, signal);
         const advice = ["For all of them, run ", el("code", {}, "holdfast export transfers"), "."];
         table.setPartial(isPartial && { which: "the matches among the first transfers", advice });
         await table.show(found);
       } else {
-        list.keep = goingTo(warehouse);
-        const request = { closed: address.query.get("state") === "closed" };
-        await table.show(
-          await details.complete(await list.read("ListTransfers", "transfers", request, signal), signal),
-        );
+        list.keep = fromOrTo(warehouse);
+        const request = { closed: address.query.get("state") === "closed", withLines: true };
+        await list.show("ListTransfers", "transfers", request, signal);
       }
     },
-    warehouse: () => Number(address.query.get("warehouse") ?? 0),
+    warehouse: () => currentStore(address),
     heeds: () => !sku, // an expected delivery writes no history
   };
 }

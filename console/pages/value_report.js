@@ -23,7 +23,7 @@ export function valueReportPage(address) {
     ...periodEndChoice(address),
     warehouseChoice(address),
     ...basisChoice(address, true),
-    skuPrefixField(address),
+    ...skuPrefixField(address, changed).nodes,
   ]);
   const picker = filePicker(
     [

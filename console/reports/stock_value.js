@@ -8,6 +8,7 @@ import { ledgerNow } from "../live.js";
 import { primaryAction, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { mayRead, withinScope } from "../scope.js";
+import { currentStore } from "../store.js";
 import { Table } from "../table.js";
 import { keyText } from "../tasks/levels.js";
 import { counted, dayText, fullTimeText } from "../words.js";
@@ -57,7 +58,7 @@ const columns = [
 /** A period that has not ended is valued now. @param {import('../address.js').Address} address @returns {Request} */
 function requestOf(address) {
   const { query } = address;
-  const place = withinScope({ warehouse: Number(query.get("warehouse") ?? 0), skuPrefix: query.get("sku") ?? "" });
+  const place = withinScope({ warehouse: currentStore(address), skuPrefix: query.get("sku") ?? "" });
   const { until } = periodOf(address, 1);
   return until && Date.parse(until) <= ledgerNow() ? { ...place, ...basisOf(address, true), until } : place;
 }

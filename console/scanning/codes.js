@@ -3,7 +3,7 @@
 import { read, unlessDenied, unlessUnsupported } from "../calls.js";
 import { Slip } from "../forms/fields.js";
 import { readAll } from "../paging.js";
-import { readStockedSkus } from "../sku_list.js";
+import { skusStartingWith } from "../sku_list.js";
 import { nameText } from "../words.js";
 import { GROUP_SEPARATOR, labelText, looksLikeGs1, parseGs1 } from "./gs1.js";
 
@@ -17,9 +17,10 @@ const MAX_NAMES_COMPARED = 1000;
 
 /** A code that stands for no SKU, or for several. */
 export class UnclearCode extends Slip {
-  /** @param {string} message @param {Choice[]} choices */
-  constructor(message, choices) {
-    super(message);
+  /** @param {string} problem @param {Choice[]} choices @param {string} [prompt] introduces the choices */
+  constructor(problem, choices, prompt = "") {
+    super(`${problem}${prompt}`);
+    this.problem = problem;
     this.choices = choices;
   }
 }
@@ -30,9 +31,10 @@ async function searchItems(request) {
   return found?.rows ?? [];
 }
 
-/** @param {string} skuPrefix @param {number} count @returns {Promise<{sku: string}[]>} */
-async function stockedWith(skuPrefix, count) {
-  return (await unlessDenied(readStockedSkus(skuPrefix, count)))?.rows ?? [];
+/** A SKU sorts before those that begin with it. @param {string} sku */
+async function isStocked(sku) {
+  const found = await unlessDenied(readAll("ListStock", "stocks", { skuPrefix: sku, retiredToo: true }, 1));
+  return found?.rows[0]?.sku === sku;
 }
 
 /** @param {{sku: string, name?: string}[]} found @returns {Choice[]} */
@@ -45,7 +47,7 @@ function choicesOf(found) {
 export async function matchesOf(text) {
   const prefixes = [...new Set([text, text.toUpperCase()])];
   const lists = await Promise.all([
-    ...prefixes.map((prefix) => stockedWith(prefix, MAX_MATCHES)),
+    skusStartingWith(text, MAX_MATCHES).then(({ skus }) => skus.map((sku) => ({ sku }))),
     ...prefixes.map((skuPrefix) => searchItems({ skuPrefix })),
     /[\p{L}\p{N}]/u.test(text) ? searchItems({ query: text }) : [],
   ]);
@@ -89,8 +91,7 @@ export async function matchLabel(code) {
 
 /** A SKU wins over a barcode. @param {string} code */
 async function exactSku(code) {
-  const [first] = await stockedWith(code, 1);
-  if (first?.sku === code) {
+  if (await isStocked(code)) {
     return code;
   }
   const items = await itemsWithBarcode(code);
@@ -116,7 +117,7 @@ async function skuNamed(text) {
 
 /**
  * Throws a Slip unless the scan stands for one SKU.
- * @param {import('./draft.js').Scan} scan
+ * @param {Pick<import('./draft.js').Scan, 'code' | 'sku'>} scan
  * @param {boolean} acceptsNew offers the code as a new SKU
  * @returns {Promise<Match>}
  */
@@ -142,8 +143,9 @@ export async function matchScan(scan, acceptsNew) {
     return { sku: named };
   }
   const matches = await matchesOf(code);
-  throw new UnclearCode(`“${code}” is not a known SKU or barcode.${matches.length > 0 ? " Did you mean:" : ""}`, [
-    ...matches,
-    ...(acceptsNew ? [{ sku: code, label: "Add as a new SKU" }] : []),
-  ]);
+  throw new UnclearCode(
+    `“${code}” is not a known SKU or barcode.`,
+    [...matches, ...(acceptsNew ? [{ sku: code, label: "Add as a new SKU" }] : [])],
+    matches.length > 0 ? " Did you mean:" : "",
+  );
 }

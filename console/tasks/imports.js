@@ -3,6 +3,7 @@ import { href } from "../address.js";
 import { read, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { field, fieldRow, hint, Slip, timeOf } from "../forms/fields.js";
+import { skuDoubt } from "../forms/lookalikes.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
@@ -138,6 +139,12 @@ function levelCautions(pairs) {
   ];
 }
 
+/** The SKUs of these entries that the file does not show to exist. @param {Entry[]} entries @param {Pair[]} pairs */
+function newSkus(entries, pairs) {
+  const stocked = new Set(pairs.filter(({ stock }) => stock).map(({ row }) => row.sku));
+  return entries.map(({ sku }) => sku).filter((sku) => !stocked.has(sku));
+}
+
 /** Announces the changes that exceed the setting largest_adjustment. @param {Entry[]} entries */
 async function limitCaution(entries) {
   /** @type {import('../messages.d.ts').GetSettingsResponse | undefined} */
@@ -254,6 +261,7 @@ async function planImport(form, data, onDone) {
     independent: true,
     words: `Apply ${counted(entries.length, "change")}`,
     changes: entries.flatMap(({ changes }) => changes),
+    doubts: [await skuDoubt(newSkus(entries, all))],
     cautions: [
       await limitCaution(entries),
       ...levelCautions(pairs),

@@ -4,6 +4,7 @@ import { CallError, readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { field, fieldRow, selectField, Slip, textOf, trimmedOf } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
+import { channelDoubt } from "../forms/lookalikes.js";
 import { termsFields, termsOf } from "../forms/order_terms.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
@@ -147,6 +148,7 @@ async function planOrder(editor, data) {
       { method, request: { orderId, lines, lots: namedLots(lots), confirm, ...placement, fill, purchaseLimits } },
     ],
     basis: "unused id", // the ledger would take a second, equal order for a retry
+    doubts: [await channelDoubt(placement.channel)],
     warehouse: places[0] ?? 1,
     words: `${verb} ${fill ? "up to " : ""}${counted(unitsOf(lines), "unit")}`,
     heads: ["Available", "Order"],
@@ -202,7 +204,7 @@ function openForm(pools) {
   const kinds = Object.entries(KINDS).map(([kind, { label }]) => [kind, label]);
   const own = sellingWarehouses();
   const offered = own.length > 0 ? own : allWarehouses();
-  const warehouse = warehouseField("Warehouse", "warehouse", offered[0], offered);
+  const warehouse = warehouseField("Warehouse", "warehouse", undefined, offered);
   const terms = termsFields(own.length > 0 ? [] : pools); // a pool needs all warehouses
   const pool = /** @type {HTMLSelectElement | null} */ (terms.querySelector("[name=pool]"));
   pool?.addEventListener("input", () => (warehouse.hidden = pool.value !== ""));

@@ -16,6 +16,7 @@ import { isBlocked, lotText, readLotStock, statusOf } from "../lots/records.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { mayRecord, maySellLines } from "../scope.js";
+import { currentStore } from "../store.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
 import { orderStatus } from "../terms.js";
 import { counted, name, nameText, number, someOf, span, timeText } from "../words.js";
@@ -436,7 +437,10 @@ export function returnOrder(shown) {
   );
   /** @type {[number, string][]} */
   const places = returnPlaces(shown).map((place) => [place, place ? warehouseName(place) : "Where it was sold from"]);
-  const options = fieldRow(selectField("Condition", "condition", conditions), selectField("Return to", "to", places));
+  // Units that are handed in at another store stay there.
+  const isOwnSale = returnableLines(shown).every(({ warehouse }) => warehouse === currentStore());
+  const destinations = selectField("Return to", "to", places, isOwnSale ? 0 : currentStore());
+  const options = fieldRow(selectField("Condition", "condition", conditions), destinations);
   const form = {
     wide: true,
     list: grid.list,

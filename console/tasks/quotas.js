@@ -13,6 +13,8 @@ import {
   timeOf,
   trimmedOf,
 } from "../forms/fields.js";
+import { channelDoubt } from "../forms/lookalikes.js";
+import { channelField } from "../forms/lookup_field.js";
 import { openTask } from "../forms/task_dialog.js";
 import { ledgerNow } from "../live.js";
 import { readAll } from "../paging.js";
@@ -26,7 +28,6 @@ import { levelNotice, levelNow } from "./levels.js";
 /** @typedef {Pick<Quota, 'quantity' | 'priority' | 'startsAt' | 'endsAt' | 'cap' | 'borrow'>} Terms */
 
 const MAX_QUOTAS = 8;
-export const MAX_CHANNEL_LENGTH = 64;
 const REASONS = ["CAMPAIGN", "CONTRACT", "ADJUST"];
 
 const LIMITS = {
@@ -179,6 +180,7 @@ async function planQuota({ sku, warehouse }, channel, data, shown) {
     doubts,
     words: `Save quota for ${nameText(channel)}`,
     changes,
+    doubts: [!current && (await channelDoubt(channel))],
     cautions: [
       (current?.used ?? 0) > 0 &&
         (keepsUsed
@@ -194,13 +196,12 @@ async function planQuota({ sku, warehouse }, channel, data, shown) {
 
 /** @param {Key} key @param {Quota} [shown] omit it to add a quota */
 export function editQuota(key, shown) {
-  const channel = { required: true, autofocus: true, autocapitalize: "off", maxlength: MAX_CHANNEL_LENGTH };
   openTask({
     title: `${shown ? `Edit the ${nameText(shown.channel)} quota of` : "Add a quota to"} ${levelText(key)}`,
     about: levelText(key),
     wide: true,
     fields: [
-      !shown && field("Channel", "channel", channel, hint("The name that its orders give, such as app.")),
+      !shown && channelField({ required: true, autofocus: true }, hint("The name that its orders give, such as app.")),
       fieldRow(
         quantityField("Quantity", "quantity", { value: shown?.quantity, autofocus: shown !== undefined }),
         quantityField("Priority", "priority", { value: shown?.priority ?? 0 }, hint("Higher is served first.")),

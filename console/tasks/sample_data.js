@@ -1,7 +1,7 @@
 // Fills an empty ledger with a small shop, so that a first visitor has something to try.
 import { el } from "../dom.js";
 import { openTask } from "../forms/task_dialog.js";
-import { usualWarehouses } from "../forms/warehouse_field.js";
+import { proposedWarehouse } from "../forms/warehouse_field.js";
 import { ledgerNow } from "../live.js";
 import { counted, number } from "../words.js";
 
@@ -69,7 +69,7 @@ export function loadSampleData() {
     reasons: ["SAMPLE"],
     reason: "SAMPLE",
     plan: async () => ({
-      steps: sampleSteps(usualWarehouses()[0]),
+      steps: sampleSteps(proposedWarehouse()),
       basis: "", // the ledger refuses SKUs that exist
       words: `Add ${counted(products.length, "sample SKU")}`,
       heads: ["Sold", "On hand"],

@@ -239,7 +239,7 @@ export function addSku() {
       }
       return {
         ...(await withItem(await planSet(key, stock, data, reactivation), key.sku, data)),
-        doubts: [await skuDoubt(key.sku), await barcodeDoubt(key.sku, textOf(data, "barcode").trim())],
+        doubts: [await skuDoubt([key.sku]), await barcodeDoubt(key.sku, textOf(data, "barcode").trim())],
         words: `Add ${about}`,
         done(outcome) {
           location.hash = stockHref(key.sku, key.warehouse);

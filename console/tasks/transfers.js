@@ -9,7 +9,7 @@ import { gridPart, LineEditor, QuantityGrid } from "../forms/lines.js";
 import { skuDoubt } from "../forms/lookalikes.js";
 import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
-import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { destinationsFrom, proposedWarehouse, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { newFlag } from "../ledger_version.js";
 import { proposePicks } from "../lots/picking.js";
 import { namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
@@ -76,9 +76,6 @@ async function markShifts(lines, condition, sign) {
 
 /* ---- expect ---- */
 
-/** Each new SKU takes several searches. */
-const MAX_QUESTIONED = 20;
-
 /** @param {LineEditor} editor @param {FormData} data @returns {Promise<Plan>} */
 async function planDelivery(editor, data) {
   const transferId = trimmedOf(data, "id", "Reference");
@@ -103,7 +100,7 @@ async function planDelivery(editor, data) {
     basis: String(reused),
     doubts: [
       isInstallment && `${reused} Confirm only if this is a further installment.`,
-      ...(await Promise.all(unknown.slice(0, MAX_QUESTIONED).map(skuDoubt))),
+      await skuDoubt(unknown),
     ],
     words: `Expect ${counted(unitsOf(lines), "unit")}`,
     changes: lines.map((line, i) => shift(subject(line, "Incoming"), levels[i]?.incoming ?? 0, line.quantity)),
@@ -215,7 +212,7 @@ async function planMove(editor, data) {
 export function moveStock(key) {
   const draft = new Draft("move", "Move stock", href(["transfers"], { task: "move" }));
   const editor = new LineEditor(draft, { suggested: key?.sku, lots: "named" });
-  const from = key?.warehouse ?? usualWarehouses()[0];
+  const from = key?.warehouse ?? proposedWarehouse();
   const shipment = fieldRow(
     field("Reference", "id", { value: suggestId("transfer") }),
     field("Expected on", "expected", { type: "date" }),
@@ -229,7 +226,7 @@ export function moveStock(key) {
     "input",
     (event) => (shipment.hidden = /** @type {HTMLInputElement} */ (event.target).value !== "ship"),
   );
-  const to = allWarehouses().find((warehouse) => warehouse !== from) ?? from + 1;
+  const { proposed: to, offered } = destinationsFrom(from);
   if (!mayStock(key?.sku ?? "", to) && mayStock(key?.sku ?? "", from)) {
     // Moving at once needs a role in the destination too.
     Object.assign(way.querySelectorAll("input")[1], { checked: true, autofocus: true });
@@ -241,7 +238,7 @@ export function moveStock(key) {
     wide: true,
     fields: [
       way,
-      fieldRow(warehouseField("From", "from", from), warehouseField("To", "to", to, allWarehouses())),
+      fieldRow(warehouseField("From", "from", from), warehouseField("To", "to", to, offered)),
       shipment,
       selectField("Condition of the units", "condition", conditions.slice(0, 3)),
       editor.node,

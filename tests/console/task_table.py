@@ -11,7 +11,6 @@ from typing import Any
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 
 import harness
-import team_case
 from team_case import TeamCase
 from user import User
 
@@ -186,7 +185,7 @@ class TaskCase(TeamCase):
             user.press(task.button, task.within)
         user.page.wait("document.querySelector('dialog[open]')")
         if task.button == "Count sheet":
-            user.select("count", f"{self.tag} ({self.warehouses[team_case.HAMBURG]})")
+            user.page.locate("dialog [name=count]").select_option(self.tag)
         for name, value in self.filled(task.fields).items():
             user.page.locate(f"dialog [name={name}]").fill(str(value))
         if task.entered and task.address != COUNT:

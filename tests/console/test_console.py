@@ -172,8 +172,7 @@ class Pages(Console):
         page = self.open("#/stocks")
         page.press("f")
         page.write("case-")
-        page.wait_text("Did you mean CASE-?", "main")
-        page.click("main .empty a", "CASE-")
+        page.wait_text("Showing CASE-.", "main")
         page.wait("document.querySelector('main tbody')?.textContent.includes('CASE-1')")
 
     def test_the_history_hides_its_empty_columns(self):
