@@ -1,7 +1,7 @@
 // Finds stock levels by the names of their items, for a list of stock that is too long to be filtered in the browser.
 import { readAll } from "./paging.js";
 import { mayRead } from "./scope.js";
-import { readSums, stockLevels } from "./stock_sums.js";
+import { readFirstSums, stockLevels } from "./stock_sums.js";
 
 /** @typedef {import('./messages.d.ts').Stock} Stock */
 /** @typedef {{skuPrefix: string, warehouse: number, lowStockOnly: boolean, overcommittedOnly: boolean, retiredToo: boolean}} StockFilter */
@@ -10,8 +10,6 @@ const MAX_SKUS = 100;
 const MAX_LEVELS = 2000;
 const MAX_SEARCH_PAGES = 5;
 const MAX_QUERY_BYTES = 255;
-/** SumStock returns up to 10,000 stock levels, so this suffices for 2,000 warehouses. */
-const SKUS_PER_SUM = 5;
 
 /** As ListStock applies them. @param {Stock} stock @param {StockFilter} filter */
 function matches(stock, { lowStockOnly, overcommittedOnly, retiredToo }) {
@@ -21,13 +19,8 @@ function matches(stock, { lowStockOnly, overcommittedOnly, retiredToo }) {
 
 /** @param {string[]} skus @param {AbortSignal} signal */
 async function inAllWarehouses(skus, signal) {
-  /** @type {Stock[]} */
-  const levels = [];
-  for (let first = 0; first < skus.length && levels.length < MAX_LEVELS; first += SKUS_PER_SUM) {
-    const sums = await readSums(skus.slice(first, first + SKUS_PER_SUM), signal);
-    levels.push(...sums.flatMap(({ places }) => places.flatMap(({ stock }) => stock ?? [])));
-  }
-  return levels;
+  const sums = await readFirstSums(skus, MAX_LEVELS, signal);
+  return sums.flatMap(({ places }) => places.flatMap(({ stock }) => stock ?? []));
 }
 
 /**

@@ -11,6 +11,7 @@ export const MAX_PAGE_SIZE = 1000;
  * @typedef {object} Reading
  * @property {string} [from] the page token at which to start
  * @property {number} [maxPages] bounds the node's work if few rows match
+ * @property {(page: any) => void} [onPage] gets each reply
  * @property {(row: any) => boolean} [keep] a filter that the request lacks; the last page can then exceed the count
  */
 
@@ -24,7 +25,8 @@ export const MAX_PAGE_SIZE = 1000;
  * @param {Reading} [reading]
  * @returns {Promise<{rows: any[], next: string, pages: number}>}
  */
-export async function readAll(method, part, request, count, signal, { from = "", maxPages = Infinity, keep } = {}) {
+export async function readAll(method, part, request, count, signal, reading = {}) {
+  const { from = "", maxPages = Infinity, keep, onPage } = reading;
   const rows = [];
   let next = from;
   let pages = 0;
@@ -35,6 +37,7 @@ export async function readAll(method, part, request, count, signal, { from = "",
     if (page === undefined) {
       return { rows: [], next: "", pages };
     }
+    onPage?.(page);
     rows.push(...(keep ? page[part].filter(keep) : page[part]));
     next = page.nextPageToken;
     pages++;
@@ -45,11 +48,17 @@ export async function readAll(method, part, request, count, signal, { from = "",
 /**
  * Reads a list of which a part would mislead. Fails if it has more than `count` rows.
  * @param {string} method @param {string} part @param {object} request @param {number} count @param {AbortSignal} [signal]
+ * @param {Reading} [reading]
  */
-export async function readWhole(method, part, request, count, signal) {
-  const { rows } = await readAll(method, part, request, count + 1, signal);
-  if (rows.length > count) {
-    const problem = `the list has more than ${number(count)} ${part}. Use the holdfast command instead`;
+export async function readWhole(method, part, request, count, signal, reading) {
+  const { rows } = await readAll(method, part, request, count + 1, signal, reading);
+  return wholeRows({ rows, isPartial: rows.length > count }, count, part);
+}
+
+/** Fails if only a part of the list was read. @template Row @param {{rows: Row[], isPartial: boolean}} list @param {number} count its limit @param {string} what */
+export function wholeRows({ rows, isPartial }, count, what) {
+  if (isPartial) {
+    const problem = `the list has more than ${number(count)} ${what}. Use the holdfast command instead`;
     throw new CallError("out_of_range", problem, true);
   }
   return rows;

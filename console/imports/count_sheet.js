@@ -1,5 +1,6 @@
 // Submitting the quantities of a count sheet to an open count.
 import { href } from "../address.js";
+import { readLevelHistory } from "../batches.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import { checkField, field, fieldRow, hint, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
@@ -30,17 +31,18 @@ const MINUTE_MS = 60000;
  */
 async function refuseAmbiguousTimes(rows, warehouse) {
   const levels = await levelsNow(rows.map(({ sku }) => ({ sku, warehouse })));
-  const ambiguous = [];
-  for (const [i, { sku, countedAt }] of rows.entries()) {
+  /** @param {CountRow} row @param {number} i */
+  const isAmbiguous = async ({ sku, countedAt }, i) => {
     const start = Date.parse(countedAt);
-    if (start % MINUTE_MS === 0 && Date.parse(levels[i]?.updatedAt ?? "") >= start) {
-      const period = { since: countedAt, until: new Date(start + MINUTE_MS).toISOString() };
-      const history = await readWhole("ListHistory", "rows", { sku, warehouse, ...period }, MAX_LINES_READ);
-      if (history.some(({ onHandChange }) => onHandChange !== 0)) {
-        ambiguous.push(nameText(sku));
-      }
+    if (start % MINUTE_MS !== 0 || !(Date.parse(levels[i]?.updatedAt ?? "") >= start)) {
+      return false;
     }
-  }
+    const period = { since: countedAt, until: new Date(start + MINUTE_MS).toISOString() };
+    const history = await readLevelHistory({ sku, warehouse, ...period, count: MAX_LINES_READ });
+    return history.isPartial || history.rows.some(({ onHandChange }) => onHandChange !== 0);
+  };
+  const verdicts = await Promise.all(rows.map(isAmbiguous));
+  const ambiguous = rows.filter((_, i) => verdicts[i]).map(({ sku }) => nameText(sku));
   if (ambiguous.length > 0) {
     const named = ambiguous.slice(0, MAX_SKUS_NAMED).join(", ");
     throw new Slip(

@@ -106,6 +106,7 @@ function quantitiesOf({ row, exported, stock, lots: now = [], unassigned = stock
  * @param {Pair[]} pairs with their lots
  */
 export async function loadLaterMovements(pairs) {
+  const reads = [];
   for (const pair of pairs) {
     const { stock, row } = pair;
     const { asOf, exported } = row;
@@ -115,9 +116,10 @@ export async function loadLaterMovements(pairs) {
     const { rest, lots, marks } = quantitiesOf({ ...pair, stock, exported });
     const keepsSome = row.lots !== undefined || rest.value === rest.exported;
     if (keepsSome && [rest, ...lots, ...marks].some((each) => each.value !== each.exported)) {
-      pair.later = await movementsAfter(stock, asOf, pair.lotsIndex);
+      reads.push(movementsAfter(stock, asOf, pair.lotsIndex).then((later) => (pair.later = later)));
     }
   }
+  await Promise.all(reads);
 }
 
 /**

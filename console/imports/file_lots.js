@@ -1,7 +1,7 @@
 // The lots of a file that is read by lot: how they differ from the ledger's, and what the console cannot import.
 import { readNow } from "../calls.js";
 import { Slip } from "../forms/fields.js";
-import { hasExpired, MAX_LOT_ROWS } from "../lots/records.js";
+import { hasExpired, lotNow, MAX_LOT_ROWS, readLevelLots } from "../lots/records.js";
 import { readAll } from "../paging.js";
 import { subject } from "../tasks/levels.js";
 import { nameText, number } from "../words.js";
@@ -18,15 +18,17 @@ export const lotText = ({ lot, expires }) => `Lot ${nameText(lot)}${expires ? `,
 /** @param {FileLot[]} lots */
 export const unitsIn = (lots) => lots.reduce((sum, { quantity }) => sum + quantity, 0);
 
-/** Adds the current lots to the pairs whose rows are by lot. One stock level fits one page. @param {Pair[]} pairs */
+/** Adds the current lots to the pairs whose rows are by lot, after their stock levels were read. @param {Pair[]} pairs */
 export async function loadLots(pairs) {
-  for (const pair of pairs.filter(({ row, stock }) => row.lots && stock?.hasLots)) {
-    /** @type {import('../messages.d.ts').ListLotStockResponse} */
-    const { rows, logIndex } = await readNow("ListLotStock", { sku: pair.row.sku, warehouse: pair.row.warehouse });
+  /** @param {Pair} pair */
+  const load = async (pair) => {
+    const { sku, warehouse } = pair.row;
+    const { rows, logIndex } = await readLevelLots({ sku, warehouse });
     pair.lots = rows.filter(({ lot }) => lot !== "");
     pair.unassigned = rows.find(({ lot }) => lot === "")?.quantity ?? 0;
-    pair.lotsIndex = Number(logIndex);
-  }
+    pair.lotsIndex = logIndex;
+  };
+  await Promise.all(pairs.filter(({ row, stock }) => row.lots && stock?.hasLots).map(load));
 }
 
 /**
@@ -36,10 +38,10 @@ export async function loadLots(pairs) {
 export async function refuseNewRecalls({ recalls = [] }, pairs) {
   const skus = new Set(pairs.map(({ row }) => row.sku));
   const seeded = new Set(pairs.filter(({ stock }) => !stock).map(({ row }) => row.sku));
-  for (const { line, sku, lot } of recalls.filter((recall) => (recall.isUnedited ? seeded : skus).has(recall.sku))) {
-    /** @type {import('../messages.d.ts').ListLotsResponse} */
-    const { lots } = await readNow("ListLots", { sku, lot });
-    if (!lots[0]?.recalled) {
+  const needed = recalls.filter((recall) => (recall.isUnedited ? seeded : skus).has(recall.sku));
+  const records = await Promise.all(needed.map(({ sku, lot }) => lotNow(sku, lot)));
+  for (const [i, { line, sku, lot }] of needed.entries()) {
+    if (!records[i]?.recalled) {
       throw new Slip(
         `Line ${line}: lot ${nameText(lot)} of ${nameText(sku)} is recalled in the file, but not in the ledger. Recall it first, or use the command holdfast import.`,
       );

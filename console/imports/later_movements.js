@@ -1,5 +1,6 @@
 // The movements of a stock level after a feed's time, as in cluster/commands/import/edits/later_changes.h.
-import { readWhole } from "../paging.js";
+import { readLevelHistory } from "../batches.js";
+import { wholeRows } from "../paging.js";
 
 const NO_MOVEMENTS = ["SET", "COUNT", "CORRECTION", "BLOCKED_SALE"];
 const MAX_MOVEMENTS = 100000;
@@ -9,8 +10,8 @@ const MAX_MOVEMENTS = 100000;
  * @param {number} [minLogIndex] the movements end here, where the caller has read the quantities
  */
 export async function movementsAfter({ sku, warehouse, lastIndex }, asOf, minLogIndex = Number(lastIndex)) {
-  /** @type {import('../messages.d.ts').HistoryRow[]} */
-  const history = await readWhole("ListHistory", "rows", { sku, warehouse, since: asOf, minLogIndex }, MAX_MOVEMENTS);
+  const request = { sku, warehouse, since: asOf, minLogIndex, count: MAX_MOVEMENTS };
+  const history = wholeRows(await readLevelHistory(request), MAX_MOVEMENTS, "changes");
   return history.filter(
     ({ op, logIndex, time = "", occurredAt = time }) =>
       Number(logIndex) <= minLogIndex && !NO_MOVEMENTS.includes(op) && Date.parse(occurredAt) > Date.parse(asOf),

@@ -1,6 +1,7 @@
 // Finds the rows that would sell units which the file shows as not for sale. cluster/commands/import/stock_file/unsellable.h
 // has the rule, and cluster/commands/import/edits/feed_gain.h its exception for feeds.
-import { readNow, unlessDenied } from "../calls.js";
+import { unlessDenied } from "../calls.js";
+import { lotNow } from "../lots/records.js";
 import { isBlockedLot, omittedLots, unitsIn } from "./file_lots.js";
 import { movementsAfter } from "./later_movements.js";
 
@@ -31,11 +32,10 @@ async function blockedUnits(pair) {
   const { sku, onHand = 0, lots = [] } = pair.row;
   const shelfLifeMs = 1000 * Number.parseFloat(pair.stock?.minShelfLife ?? "0");
   let units = Math.min(unitsIn(omittedLots(pair, true)), onHand - unitsIn(lots));
-  for (const { lot, quantity, expiresAt } of lots) {
-    const present = pair.lots?.find((each) => each.lot === lot);
-    /** @type {import('../messages.d.ts').ListLotsResponse | undefined} */
-    const reply = present ? undefined : await readNow("ListLots", { sku, lot });
-    const known = reply?.lots[0];
+  const stocked = lots.map(({ lot }) => pair.lots?.find((each) => each.lot === lot));
+  const records = await Promise.all(lots.map(({ lot }, i) => (stocked[i] ? undefined : lotNow(sku, lot))));
+  for (const [i, { quantity, expiresAt }] of lots.entries()) {
+    const [present, known] = [stocked[i], records[i]];
     const hasExpired = Date.parse(known?.expiresAt ?? expiresAt ?? "") - shelfLifeMs <= Date.now();
     units += (present ? isBlockedLot(present) : known?.recalled || hasExpired) ? quantity : 0;
   }

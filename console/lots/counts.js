@@ -52,9 +52,7 @@ async function previewLine({ sku, quantity, lots }, warehouse, hasLots, addedTo)
  */
 export async function previewCountedLots(lines, warehouse, addedTo) {
   const levels = await levelsNow(lines.map(({ sku }) => ({ sku, warehouse })));
-  const previews = [];
-  for (const [i, line] of lines.entries()) {
-    previews.push(await previewLine(line, warehouse, levels[i]?.hasLots ?? false, addedTo?.get(line.sku)));
-  }
-  return previews;
+  return Promise.all(
+    lines.map((line, i) => previewLine(line, warehouse, levels[i]?.hasLots ?? false, addedTo?.get(line.sku))),
+  );
 }

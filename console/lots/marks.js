@@ -1,5 +1,6 @@
 // Damaged and inspection marks that belong to no lot, such as those of a recall's quarantine.
 import { stockHref } from "../address.js";
+import { readLevelHistory } from "../batches.js";
 import { el } from "../dom.js";
 import { readAll } from "../paging.js";
 import { levelsNow } from "../tasks/levels.js";
@@ -21,9 +22,8 @@ export async function readQuarantine({ sku, warehouse, inspection }, signal) {
   if (inspection === 0) {
     return { units: 0 };
   }
-  const request = { sku, warehouse, newestFirst: true };
-  /** @type {{rows: import('../messages.d.ts').HistoryRow[], next: string}} */
-  const { rows, next } = await readAll("ListHistory", "rows", request, MAX_LOT_ROWS, signal);
+  const request = { sku, warehouse, newestFirst: true, count: MAX_LOT_ROWS };
+  const { rows, isPartial } = await readLevelHistory(request, signal);
   /** @param {number} initial the units in quarantine before these rows */
   const replay = (initial) =>
     rows.reduceRight((units, { reason, inspectionChange, inspectionAfter }) => {
@@ -31,7 +31,7 @@ export async function readQuarantine({ sku, warehouse, inspection }, signal) {
       return Math.max(0, Math.min(units + change, inspectionAfter));
     }, initial);
   const units = replay(0);
-  const most = next === "" ? units : replay(Infinity);
+  const most = isPartial ? replay(Infinity) : units;
   const caveat = `Up to ${counted(most, "unit")} of ${nameText(sku)} may be in quarantine: only the newest ${counted(rows.length, "change")} were checked.`;
   return most > units ? { units, caveat } : { units };
 }
@@ -46,8 +46,8 @@ async function lotOfQuarantine(sku) {
 /** @param {Stock} stock */
 async function adviceFor(stock) {
   const { sku, warehouse } = stock;
-  const { units: quarantined, caveat } = await readQuarantine(stock);
-  const inLots = (await readLotStock(stock)).reduce((sum, { marked }) => sum + marked, 0);
+  const [{ units: quarantined, caveat }, lots] = await Promise.all([readQuarantine(stock), readLotStock(stock)]);
+  const inLots = lots.reduce((sum, { marked }) => sum + marked, 0);
   const others = stock.damaged + stock.inspection - inLots - quarantined;
   const lot = quarantined > 0 && (await lotOfQuarantine(sku));
   return [
@@ -65,11 +65,7 @@ async function adviceFor(stock) {
 
 /** For the notice of a posted count: how to clear the marks that it leaves. @param {string[]} skus counted by lot @param {number} warehouse */
 export async function markAdvice(skus, warehouse) {
-  const advice = [];
-  for (const stock of await levelsNow(skus.map((sku) => ({ sku, warehouse })))) {
-    if (stock && stock.damaged + stock.inspection > 0) {
-      advice.push(...(await adviceFor(stock)));
-    }
-  }
-  return advice;
+  const levels = await levelsNow(skus.map((sku) => ({ sku, warehouse })));
+  const marked = levels.flatMap((stock) => (stock && stock.damaged + stock.inspection > 0 ? stock : []));
+  return (await Promise.all(marked.map(adviceFor))).flat();
 }

@@ -25,11 +25,7 @@ async function proposalFor(line) {
 /** For each line, a text such as "pick 3 of lot L1", or "" if it has no lots. @param {Line[]} lines */
 export async function proposePicks(lines) {
   const levels = await unlessDenied(levelsNow(lines));
-  const texts = [];
-  for (const [i, line] of lines.entries()) {
-    texts.push(levels?.[i]?.hasLots ? await proposalFor(line) : "");
-  }
-  return texts;
+  return Promise.all(lines.map((line, i) => (levels?.[i]?.hasLots ? proposalFor(line) : "")));
 }
 
 /** Throws a Slip if none of these lines may ship the lot. @param {Line[]} lines @param {string} sku @param {string} [lot] */

@@ -1,6 +1,6 @@
 // The orders that took units without a lot while a lot may have been on the shelf. The command line has the same rule,
 // in possible_orders.c.
-import { readAll } from "../paging.js";
+import { readLevelHistory } from "../batches.js";
 import { unitsOf } from "../tasks/levels.js";
 import { MAX_LOT_ROWS } from "./records.js";
 
@@ -20,8 +20,7 @@ function assumedAfter(before, { op }, { assumed, quantity }) {
  * @param {AbortSignal} signal
  */
 export async function readPossibleOrders({ sku, warehouse, lot, since }, signal) {
-  /** @type {{rows: HistoryRow[], next: string}} */
-  const { rows, next } = await readAll("ListHistory", "rows", { sku, warehouse, since }, MAX_LOT_ROWS, signal);
+  const { rows, isPartial } = await readLevelHistory({ sku, warehouse, since, count: MAX_LOT_ROWS }, signal);
   const sales = [];
   let [quantity, assumed] = [0, 0];
   for (const row of rows.filter(({ op }) => op !== "BLOCKED_SALE")) {
@@ -33,5 +32,5 @@ export async function readPossibleOrders({ sku, warehouse, lot, since }, signal)
       assumed = assumedAfter(assumed, row, units);
     }
   }
-  return { sales, isComplete: next === "" };
+  return { sales, isComplete: !isPartial };
 }

@@ -90,9 +90,6 @@ async function previewLot(entered, use, isForced) {
 
 /** Throws a Slip if a lot cannot be used like this. @param {EnteredLot[]} lots @param {Use} use @param {boolean} [isForced] */
 export async function previewLots(lots, use, isForced = false) {
-  const previews = [];
-  for (const entered of merged(lots)) {
-    previews.push(await previewLot(entered, use, isForced));
-  }
+  const previews = await Promise.all(merged(lots).map((entered) => previewLot(entered, use, isForced)));
   return { changes: previews.map((each) => each.change), cautions: previews.flatMap(({ cautions }) => cautions) };
 }

@@ -79,8 +79,10 @@ export async function quarantineNotices({ sku, recalled }, signal) {
         action("Quarantine", "", () => changeMarks(level, false)),
       ),
     );
-  for (const stock of places.flatMap((place) => place.stock ?? [])) {
-    const { units, caveat } = await readQuarantine(stock, signal);
+  const levels = places.flatMap((place) => place.stock ?? []);
+  const quarantines = await Promise.all(levels.map((stock) => readQuarantine(stock, signal)));
+  for (const [i, stock] of levels.entries()) {
+    const { units, caveat } = quarantines[i];
     const needsCount = unverified.some(({ warehouse }) => warehouse === stock.warehouse);
     if (units > 0) {
       notices.push(

@@ -1,10 +1,13 @@
 // What the pages and tasks for lots share: dates, reads and labels.
 import { href } from "../address.js";
+import { batched, keysOf, levelId } from "../batches.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import { Slip } from "../forms/fields.js";
+import { groupBy } from "../imports/groups.js";
 import { ledgerNow } from "../live.js";
 import { readWhole } from "../paging.js";
+import { mayRead } from "../scope.js";
 import { name, nameText } from "../words.js";
 
 /** @typedef {import('../messages.d.ts').Lot} Lot */
@@ -32,17 +35,57 @@ export const hasExpired = ({ expiresAt }) => Date.parse(expiresAt ?? "") <= ledg
 /** @param {LotStock | undefined} row */
 export const isBlocked = (row) => row?.state === "EXPIRED" || row?.state === "RECALLED";
 
-/** Reads linearizably, which also brings this node up to date for readLotStock. @param {string} sku @param {string} lot @returns {Promise<Lot | undefined>} */
-export async function lotNow(sku, lot) {
-  /** @type {import('../messages.d.ts').ListLotsResponse} */
-  const { lots } = await readNow("ListLots", { sku, lot });
-  return lots[0];
+/** @param {{sku: string, lot: string}} key */
+const lotId = ({ sku, lot }) => JSON.stringify([sku, lot]);
+
+/** @param {object} request @returns {Promise<Lot[]>} */
+const listLotsNow = async (request) =>
+  /** @type {import('../messages.d.ts').ListLotsResponse} */ (await readNow("ListLots", request)).lots;
+
+const readLotNow = batched(
+  async (/** @type {{sku: string, lot: string}} */ key) => (await listLotsNow(key)).at(0),
+  async (keys) => {
+    const lots = new Map((await listLotsNow({ keys })).map((lot) => [lotId(lot), lot]));
+    return keys.map((key) => lots.get(lotId(key)));
+  },
+  () => "",
+);
+
+/** Reads linearizably, which also brings this node up to date for readLotStock. @param {string} sku @param {string} lot */
+export const lotNow = (sku, lot) => readLotNow({ sku, lot });
+
+/** @typedef {{sku: string, warehouse?: number, lot?: string}} LotFilter */
+/** `logIndex` is that of the state which was read. It can be absent if there are no rows. @typedef {{rows: LotStock[], logIndex?: number}} LevelLots */
+
+/** @param {object} request @param {number} count @param {AbortSignal} [signal] */
+async function listLotStock(request, count, signal) {
+  /** @type {Map<string, number>} */
+  const indexes = new Map();
+  /** @param {import('../messages.d.ts').ListLotStockResponse} page */
+  const onPage = ({ rows, logIndex }) => rows.forEach((row) => indexes.set(levelId(row), Number(logIndex)));
+  return { rows: await readWhole("ListLotStock", "rows", request, count, signal, { onPage }), indexes };
 }
 
-/** @param {{sku: string, warehouse?: number, lot?: string}} filter @param {AbortSignal} [signal] @returns {Promise<LotStock[]>} */
-export async function readLotStock({ sku, warehouse, lot }, signal) {
-  return readWhole("ListLotStock", "rows", { sku, warehouse, lot }, MAX_LOT_ROWS, signal);
-}
+/** @type {(filter: LotFilter, signal?: AbortSignal) => Promise<LevelLots>} */
+export const readLevelLots = batched(
+  async ({ sku, warehouse, lot }, signal) => {
+    const { rows, indexes } = await listLotStock({ sku, warehouse, lot }, MAX_LOT_ROWS, signal);
+    return { rows, logIndex: [...indexes.values()].at(0) };
+  },
+  async (filters, signal) => {
+    const levels = filters.map(({ sku, warehouse = 0 }) => ({ sku, warehouse }));
+    const { rows, indexes } = await listLotStock({ keys: keysOf(levels) }, levels.length * MAX_LOT_ROWS, signal);
+    const byLevel = groupBy(rows, levelId);
+    return filters.map(({ lot }, i) => ({
+      rows: (byLevel.get(levelId(levels[i])) ?? []).filter((row) => !lot || row.lot === lot),
+      logIndex: indexes.get(levelId(levels[i])),
+    }));
+  },
+  ({ sku, warehouse = 0 }) => warehouse !== 0 && mayRead(sku, warehouse) && "",
+);
+
+/** @param {LotFilter} filter @param {AbortSignal} [signal] */
+export const readLotStock = async (filter, signal) => (await readLevelLots(filter, signal)).rows;
 
 /** @param {LotStock} row @returns {[text: string, look: '' | 'good' | 'warn' | 'bad']} */
 export function statusOf(row) {

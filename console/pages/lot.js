@@ -134,10 +134,11 @@ async function readTrace({ sku, lot }, signal) {
 /** Covers each warehouse in the trace. @param {Lot} record @param {HistoryRow[]} rows oldest first @param {boolean} isPurged @param {AbortSignal} signal */
 async function possibleOrdersOf({ sku, lot }, rows, isPurged, signal) {
   const arrivals = new Map(rows.toReversed().map((row) => [row.warehouse, row.time]));
-  const found = [];
-  for (const [warehouse, arrival] of [...arrivals].sort(([a], [b]) => a - b)) {
-    found.push(await readPossibleOrders({ sku, warehouse, lot, since: isPurged ? undefined : arrival }, signal));
-  }
+  const found = await Promise.all(
+    [...arrivals]
+      .sort(([a], [b]) => a - b)
+      .map(([warehouse, since]) => readPossibleOrders({ sku, warehouse, lot, since: isPurged ? undefined : since }, signal)),
+  );
   return {
     sales: found.flatMap(({ sales }) => sales),
     gap:

@@ -11,7 +11,7 @@ import { readAll } from "../paging.js";
 import { itemsWithBarcode, matchLabel } from "../scanning/codes.js";
 import { GROUP_SEPARATOR, looksLikeGs1 } from "../scanning/gs1.js";
 import { fitsId, skusStartingWith, spellings } from "../sku_list.js";
-import { readSums } from "../stock_sums.js";
+import { readFirstSums, readSums } from "../stock_sums.js";
 import { Table } from "../table.js";
 import { warehouseName } from "../warehouse_names.js";
 import { counted, name } from "../words.js";
@@ -30,7 +30,6 @@ const RECENT_CHANGES = 2000;
 const MAX_HISTORY_PAGES = 3;
 /** A sum comes with each of its stock levels, so in a chain only the first SKUs are summed unless the user asks. */
 const MAX_SUMMED_LEVELS = 2000;
-const SKUS_PER_SUM = 5;
 const MAX_NAMED_WAREHOUSES = 5;
 /** The node examines 10,000 lots for each page. */
 const MAX_LOT_PAGES = 10;
@@ -121,19 +120,8 @@ async function matchId(text) {
 
 /** @param {string[]} skus @param {number} maxLevels @param {AbortSignal} signal @returns {Promise<StockSum[]>} */
 async function withSums(skus, maxLevels, signal) {
-  /** @type {StockSum[]} */
-  const sums = [];
-  let size = SKUS_PER_SUM;
-  for (let levels = 0; sums.length < skus.length && levels < maxLevels && size > 0;) {
-    const some = await ifPossible(readSums(skus.slice(sums.length, sums.length + size), signal));
-    if (some) {
-      sums.push(...some);
-      levels += some.flatMap(({ places }) => places).length;
-    } else {
-      size = Math.floor(size / 2); // they have too many warehouses for one call
-    }
-  }
-  return skus.map((sku, i) => sums[i] ?? { sku });
+  const sums = await ifPossible(readFirstSums(skus, maxLevels, signal));
+  return skus.map((sku, i) => sums?.[i] ?? { sku });
 }
 
 /** @param {string} text @param {number} maxLevels @param {AbortSignal} signal */

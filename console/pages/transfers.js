@@ -1,5 +1,6 @@
 // Deliveries from suppliers and transfers between warehouses: the list, and one of them.
 import { href } from "../address.js";
+import { readLevelHistory } from "../batches.js";
 import { read, unlessUnsupported } from "../calls.js";
 import { actorColumn, itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
@@ -228,17 +229,17 @@ class DamagedUnits {
     const received = new Map();
     progress.forEach((line) => received.set(line.sku, (received.get(line.sku) ?? 0) + line.received));
     const until = closedAt && new Date(Date.parse(closedAt) + 1).toISOString();
-    for (const [sku, units] of received) {
-      if (units > 0 && this.#known.get(sku)?.received !== units && mayRead(sku, toWarehouse)) {
-        const request = { sku, warehouse: toWarehouse, since: createdAt, until, newestFirst: true };
-        /** @type {{rows: import('../messages.d.ts').HistoryRow[], next: string}} */
-        const { rows, next } = await readAll("ListHistory", "rows", request, MAX_HISTORY_ROWS, signal);
-        const own = rows.filter((row) => row.orderId === transferId && row.op === "TRANSFER_IN");
-        const damaged = own.reduce((sum, row) => sum + row.damagedChange, 0);
-        const isPartial = next !== "" && own.reduce((sum, row) => sum + row.onHandChange, 0) < units;
-        this.#known.set(sku, { received: units, damaged, isPartial });
-      }
-    }
+    const request = { warehouse: toWarehouse, since: createdAt, until, op: "TRANSFER_IN", newestFirst: true };
+    /** @param {[string, number]} receipt */
+    const load = async ([sku, units]) => {
+      const { rows, isPartial } = await readLevelHistory({ ...request, sku, count: MAX_HISTORY_ROWS }, signal);
+      const own = rows.filter((row) => row.orderId === transferId);
+      const damaged = own.reduce((sum, row) => sum + row.damagedChange, 0);
+      const lacksReceipts = own.reduce((sum, row) => sum + row.onHandChange, 0) < units;
+      this.#known.set(sku, { received: units, damaged, isPartial: isPartial && lacksReceipts });
+    };
+    const changed = [...received].filter(([sku, units]) => units > 0 && this.#known.get(sku)?.received !== units);
+    await Promise.all(changed.filter(([sku]) => mayRead(sku, toWarehouse)).map(load));
   }
 
   /** A sentence for each SKU that may have receipts in history that was not read. */

@@ -68,9 +68,10 @@ function reasonToSkip(pair) {
 async function sortOut(reading, all) {
   const merged = [];
   const warned = [];
-  for (const { pair, problems } of all.map(mergeEdits)) {
-    const reason = reasonToSkip(pair);
-    const stop = reason ? undefined : await unsellableStop(reading, pair);
+  const edits = all.map(mergeEdits).map((edit) => ({ ...edit, reason: reasonToSkip(edit.pair) }));
+  const stops = await Promise.all(edits.map(({ pair, reason }) => (reason ? undefined : unsellableStop(reading, pair))));
+  for (const [i, { pair, problems, reason }] of edits.entries()) {
+    const stop = stops[i];
     const objection = stop && `the stock level ${withoutAdvice(stop.text)} (see More options)`;
     merged.push({ pair, problems, stop, reason: reason ?? (stop?.isApplied ? undefined : objection) });
     if (objection && stop.isApplied) {

@@ -337,11 +337,13 @@ function partGrid(task, shown, partOf, limitHead, head, isFull) {
 async function checkShippable(order, lines) {
   const levels = await levelsNow(lines);
   const ordered = new Map(order.lines.map((line) => [keyText(line), line]));
+  const hasPins = (/** @type {Line} */ line) => ordered.get(keyText(line))?.lots.some(({ pinned }) => pinned > 0);
+  const lotStock = await Promise.all(lines.map((line) => (hasPins(line) ? readLotStock(line) : [])));
   for (const [i, line] of lines.entries()) {
     const stock = levels[i];
     const { lots = [], open = 0 } = ordered.get(keyText(line)) ?? {};
     const pins = lots.filter(({ pinned }) => pinned > 0);
-    const blocked = pins.length > 0 ? (await readLotStock(line)).filter(isBlocked) : [];
+    const blocked = lotStock[i].filter(isBlocked);
     const stuck = pins.filter(({ lot }) => blocked.some((row) => row.lot === lot));
     const row = blocked.find(({ lot }) => lot === stuck[0]?.lot);
     if (row && line.quantity > stuck.reduce((rest, { pinned }) => rest - pinned, open)) {
