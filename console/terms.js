@@ -22,8 +22,8 @@ const ACTIVITIES = {
   CREATE: "first expected",
 };
 
-/** @type {Record<string, string>} */
-const ORDER_STATES = { ACTIVE: "open", DEDUCTED: "sold" };
+/** The ledger stores the cancellation of a sale as its return. @type {Record<string, string>} */
+const ORDER_STATES = { ACTIVE: "open", DEDUCTED: "sold", RELEASED: "cancelled", RETURNED: "cancelled or returned" };
 
 /** @param {import('./messages.d.ts').HistoryRow} row */
 function lotActivity({ blockedChange, lots }) {
@@ -37,5 +37,9 @@ function lotActivity({ blockedChange, lots }) {
 export const activityName = (row) => (row.op === "LOT" ? lotActivity(row) : (ACTIVITIES[row.op] ?? word(row.op)));
 
 /** @param {import('./messages.d.ts').Order} order */
-export const orderStatus = ({ state, confirmedAt }) =>
-  state === "ACTIVE" && confirmedAt ? "confirmed" : (ORDER_STATES[state] ?? word(state));
+export function orderStatus({ state, confirmedAt, replacedBy }) {
+  if (state === "RELEASED" && replacedBy) {
+    return "replaced";
+  }
+  return state === "ACTIVE" && confirmedAt ? "confirmed" : (ORDER_STATES[state] ?? word(state));
+}

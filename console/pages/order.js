@@ -1,4 +1,5 @@
 // One order: what it has, and what has happened to it.
+import { readLevelHistory } from '../batches.js';
 import { read } from '../calls.js';
 import { itemColumn, warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
@@ -69,6 +70,23 @@ function isOffered([, , task, fits], order) {
   return fits(order) && (task === tasks.returnOrder ? tasks.returnPlaces(order).length > 0 : maySellLines(order.lines, order.channel));
 }
 
+/**
+ * Adds the write-offs of discarded returns, which the ledger does not list with their order. Such a return arrives as
+ * damaged units, and is written off in the same log entry.
+ * @param {import('../messages.d.ts').HistoryRow[]} rows newest first @param {AbortSignal} signal
+ */
+async function withWriteOffs(rows, signal) {
+  /** @param {import('../messages.d.ts').HistoryRow} arrival */
+  const writeOffsOf = async ({ sku, warehouse, time = '', logIndex, orderId }) => {
+    const period = { since: time, until: new Date(Date.parse(time) + 1).toISOString() };
+    const found = await readLevelHistory({ sku, warehouse, ...period, op: 'WRITE_OFF', count: HISTORY_ROWS }, signal);
+    return found.rows.filter((row) => row.logIndex === logIndex && row.orderId === orderId);
+  };
+  const writeOffs = await Promise.all(rows.filter(({ op, damagedChange }) => op === 'RETURN' && damagedChange > 0).map(writeOffsOf));
+  const all = new Map([...rows, ...writeOffs.flat()].map((row) => [`${row.logIndex}.${row.sub}`, row]));
+  return [...all.values()].sort((a, b) => Number(b.logIndex) - Number(a.logIndex) || b.sub - a.sub);
+}
+
 /** The tasks that keep a draft. @type {Record<string, string>} */
 const taskNames = { Ship: 'ship', 'Record shipment': 'record', 'Take return': 'return' };
 
@@ -101,7 +119,7 @@ export function orderPage(address) {
       const { rows, next } = await readAll('ListHistory', 'rows', { orderId, newestFirst: true }, HISTORY_ROWS, signal);
       const advice = ['For all of them, run ', el('code', {}, 'holdfast order history'), '.'];
       history.setPartial(next !== '' && { which: `the latest ${number(rows.length)} changes`, advice });
-      await history.show(rows);
+      await history.show(await withWriteOffs(rows, signal));
     }
   }
 

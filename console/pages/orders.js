@@ -117,7 +117,7 @@ export function ordersPage(address, again) {
       ['', 'Open'],
       ['confirmed', 'Confirmed'],
       ['DEDUCTED', 'Sold'],
-      ['RELEASED', 'Released'],
+      ['RELEASED', 'Cancelled'],
       ['EXPIRED', 'Expired'],
       ['RETURNED', 'Returned'],
       ['any', 'All'],

@@ -9,7 +9,7 @@ import { mayStock, ownWarehouses } from '../scope.js';
 import { Table } from '../table.js';
 import { addWarehouse, editWarehouse } from '../tasks/catalog.js';
 import { loadWarehouses, warehouseName, warehouseNumbers, warehouses } from '../warehouse_names.js';
-import { counted, name } from '../words.js';
+import { counted, fullTimeText, name } from '../words.js';
 import { poolsSection } from './pools.js';
 
 /** @typedef {import('../messages.d.ts').Stock} Stock */
@@ -100,6 +100,7 @@ export function warehousesPage() {
   async function addUp() {
     adder.disabled = true;
     fill(told, 'Calculating…');
+    const startedAt = ledgerNow();
     try {
       /** @type {Map<number, Sum>} */
       const found = new Map();
@@ -109,7 +110,7 @@ export function warehousesPage() {
       sums = all.sums;
       await show();
       const levels = [...sums.values()].reduce((count, sum) => count + Number(sum.stocks), 0);
-      fill(told, `Totals include ${counted(levels, 'stock level')}.`, next && ' For so many, reserved units are not totalled.', levels < all.levels && ' Some warehouses are left out.');
+      fill(told, `Totals include ${counted(levels, 'stock level')}, as of ${fullTimeText(startedAt)}. They do not update by themselves.`, next && ' For so many, reserved units are not totalled.', levels < all.levels && ' Some warehouses are left out.');
     } catch (error) {
       fill(told, `Could not calculate the totals: ${/** @type {Error} */ (error).message}.`);
     }
