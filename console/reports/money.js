@@ -10,8 +10,11 @@ export function millionthsOf(cost) {
   return BigInt(whole + fraction.padEnd(DECIMALS, "0"));
 }
 
-/** With two decimals, or more if they are needed: "122517.333316". @param {bigint} amount */
+/** With two decimals, or more if they are needed: "122517.333316". @param {bigint} amount @returns {string} */
 export function exactMoney(amount) {
+  if (amount < 0n) {
+    return `-${exactMoney(-amount)}`;
+  }
   const digits = amount.toString().padStart(DECIMALS + 1, "0");
   return `${digits.slice(0, -DECIMALS)}.${digits.slice(-DECIMALS)}`.replace(/0{1,4}$/, "");
 }
@@ -19,8 +22,9 @@ export function exactMoney(amount) {
 /** A unit cost keeps its decimals: "1,250.125". @param {bigint} amount */
 export const costText = (amount) => exactMoney(amount).replace(/^\d+/, number);
 
-/** Rounded to cents: "122,517.33". @param {bigint} amount */
-export const moneyText = (amount) => costText(((amount + CENT / 2n) / CENT) * CENT);
+/** Rounded to cents: "122,517.33". @param {bigint} amount @returns {string} */
+export const moneyText = (amount) =>
+  amount < 0n ? `−${moneyText(-amount)}` : costText(((amount + CENT / 2n) / CENT) * CENT);
 
 /** @param {bigint} amount @returns {import('../workbook.js').Cell} */
 export const moneyCell = (amount) => ({ decimal: Number(exactMoney(amount)) });

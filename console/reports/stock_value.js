@@ -1,4 +1,4 @@
-// Values the units on hand with a file of unit costs, which the ledger does not store.
+// Values the units on hand and in transit with a file of unit costs, which the ledger does not store.
 import { CallError } from "../calls.js";
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
@@ -14,6 +14,7 @@ import { keyText } from "../tasks/levels.js";
 import { counted, dayText, fullTimeText } from "../words.js";
 import { timeCell } from "../workbook.js";
 import { basisOf, basisText, finalityText } from "./basis.js";
+import { readInTransit } from "./in_transit.js";
 import { costText, exactMoney, millionthsOf, moneyCell, moneyText } from "./money.js";
 import { estimateText, movementTotals } from "./movements.js";
 import { periodOf } from "./period.js";
@@ -21,14 +22,14 @@ import { readReportRows, ReportTimeout } from "./reader.js";
 import { summaryOf } from "./summary.js";
 
 /** @typedef {{sku: string, warehouse: number, onHand: number, shortfall: number}} Level */
-/** @typedef {Level & {cost?: bigint, value?: bigint, shortfallValue?: bigint}} Valued */
+/** @typedef {Level & {inTransit: number, cost?: bigint, value?: bigint, shortfallValue?: bigint, transitValue?: bigint}} Valued */
 /** `until` is the end of a past period. @typedef {import('./basis.js').Basis & {warehouse: number, skuPrefix: string, until?: string}} Request */
-/** @typedef {{levels: Level[], isComplete: boolean, at: number, notes: (string | false | undefined)[]}} Quantities */
+/** @typedef {{levels: Level[], isComplete: boolean, at: number, report?: import('../messages.d.ts').GetReportResponse, notes: (string | false | undefined)[]}} Quantities */
 /** @typedef {import('../table.js').Column<Valued>} Column */
 
 const MAX_LEVELS = 100000;
 
-/** @param {string} head @param {'cost' | 'value' | 'shortfallValue'} part @param {Partial<Column>} [more] @returns {Column} */
+/** @param {string} head @param {'cost' | 'value' | 'shortfallValue' | 'transitValue'} part @param {Partial<Column>} [more] @returns {Column} */
 function moneyColumn(head, part, more) {
   /** @template T @param {(amount: bigint) => T} format @returns {(row: Valued) => T | undefined} */
   const ifKnown = (format) => (row) => (row[part] === undefined ? undefined : format(row[part]));
@@ -53,6 +54,8 @@ const columns = [
   notForImportColumn,
   { head: "Shortfall", kind: "number", csvLast: true, quiet: true, value: (row) => row.shortfall },
   moneyColumn("Shortfall value", "shortfallValue", { csvLast: true, quiet: true }),
+  { head: "In transit", kind: "number", csvLast: true, quiet: true, value: (row) => row.inTransit },
+  moneyColumn("Transit value", "transitValue", { csv: "In transit value", csvLast: true, quiet: true }),
 ];
 
 /** A period that has not ended is valued now. @param {import('../address.js').Address} address @returns {Request} */
@@ -79,33 +82,53 @@ async function closingQuantities(request, at) {
     const closing = Number(movements?.closing ?? 0);
     return { sku, warehouse, onHand: Math.max(0, closing), shortfall: Math.max(0, -closing) };
   });
-  const notes = [request.cutOff && finalityText({ ...report, totals }), estimateText(totals)];
-  return { levels, isComplete: report.isComplete, at, notes };
+  return { levels, isComplete: report.isComplete, at, report: { ...report, totals }, notes: [estimateText(totals)] };
+}
+
+/** @param {Request} request @param {Quantities['report']} report @param {import('./in_transit.js').Transit} transit */
+function transitNotes({ cutOff }, report, { levels, isKnown, isIncomplete }) {
+  const lacksTransit = !isKnown || isIncomplete;
+  return [
+    cutOff && report && (report.isFinal && lacksTransit ? "Not final: units in transit may be missing." : finalityText(report)),
+    !isKnown && "Units in transit are left out, because your roles do not cover both ends of a transfer.",
+    isIncomplete &&
+      "The units in transit may be incomplete: a transfer of that time has been purged, its reference was reused, or it was received in a warehouse that you may not see.",
+    levels.some(({ units }) => units < 0) &&
+      "Negative units in transit were received before the date of their shipment, and are on hand in both warehouses.",
+  ];
 }
 
 /** @param {Request} request @param {import('../imports/upload.js').CostRow[]} costs */
 async function valuation(request, costs) {
-  const { levels, isComplete, at, notes } = await (request.until
-    ? closingQuantities(request, Date.parse(request.until) - 1)
+  const past = request.until ? Date.parse(request.until) - 1 : undefined;
+  const { levels, isComplete, at, report, notes } = await (past
+    ? closingQuantities(request, past)
     : currentQuantities(request));
   if (!isComplete) {
     throw new Slip(`There are more than ${counted(MAX_LEVELS, "stock level")}. Use the command holdfast report value.`);
   }
+  const transit = await readInTransit({ ...request, at: past });
+  const merged = new Map(levels.map((level) => [keyText(level), { ...level, inTransit: 0 }]));
+  for (const { units, ...key } of transit.levels) {
+    merged.set(keyText(key), { ...key, onHand: 0, shortfall: 0, ...merged.get(keyText(key)), inTransit: units });
+  }
   const costOf = new Map(costs.map(({ sku, cost }) => [sku, millionthsOf(cost)]));
-  const rows = levels
-    .filter(({ onHand, shortfall }) => onHand > 0 || shortfall > 0)
-    .map(({ sku, warehouse, onHand, shortfall }) => {
+  const rows = [...merged.values()]
+    .filter(({ onHand, shortfall, inTransit }) => onHand > 0 || shortfall > 0 || inTransit !== 0)
+    .map(({ sku, warehouse, onHand, shortfall, inTransit }) => {
       const cost = costOf.get(sku);
-      const values = cost !== undefined && { value: cost * BigInt(onHand), shortfallValue: cost * BigInt(shortfall) };
-      return /** @type {Valued} */ ({ sku, warehouse, onHand, shortfall, cost, ...values });
+      const [value, shortfallValue, transitValue] = [onHand, shortfall, inTransit].map((units) =>
+        cost === undefined ? undefined : cost * BigInt(units),
+      );
+      return { sku, warehouse, onHand, shortfall, inTransit, cost, value, shortfallValue, transitValue };
     });
-  return { rows, at, notes };
+  return { rows, at, notes: [...transitNotes(request, report, transit), ...notes] };
 }
 
-/** @param {Valued[]} rows @param {'value' | 'shortfallValue'} part */
+/** @param {Valued[]} rows @param {'value' | 'shortfallValue' | 'transitValue'} part */
 const valueOf = (rows, part) => rows.reduce((sum, row) => sum + (row[part] ?? 0n), 0n);
 
-/** @param {Valued[]} rows @param {'onHand' | 'shortfall'} part */
+/** @param {Valued[]} rows @param {'onHand' | 'shortfall' | 'inTransit'} part */
 const unitsOf = (rows, part) => rows.reduce((sum, row) => sum + row[part], 0);
 
 /** What the total leaves out. @param {Valued[]} rows */
@@ -121,10 +144,13 @@ function omissions(rows) {
 }
 
 /** @param {Valued[]} rows */
-const totalText = (rows) =>
-  [`The total is ${moneyText(valueOf(rows, "value"))}, without units in transit.`, ...omissions(rows)]
-    .filter(Boolean)
-    .join(" ");
+function totalText(rows) {
+  const [onHand, inTransit] = [valueOf(rows, "value"), valueOf(rows, "transitValue")];
+  const transit =
+    rows.some((row) => row.inTransit !== 0) &&
+    `With ${counted(unitsOf(rows, "inTransit"), "unit")} in transit, worth ${moneyText(inTransit)}, it is ${moneyText(onHand + inTransit)}.`;
+  return [`The total on hand is ${moneyText(onHand)}.`, transit, ...omissions(rows)].filter(Boolean).join(" ");
+}
 
 /** @param {Request} request @param {Awaited<ReturnType<typeof valuation>>} valued @param {Valued[]} rows those that are exported */
 function describe(request, { at, notes }, rows) {
@@ -134,6 +160,8 @@ function describe(request, { at, notes }, rows) {
     ["Total: Value", moneyCell(valueOf(rows, "value"))],
     ["Total: Shortfall", unitsOf(rows, "shortfall")],
     ["Total: Shortfall value", moneyCell(valueOf(rows, "shortfallValue"))],
+    ["Total: In transit", unitsOf(rows, "inTransit")],
+    ["Total: Transit value", moneyCell(valueOf(rows, "transitValue"))],
   ];
   const summary = summaryOf("Value", [["As of", timeCell(at)]], request, totals, [totalText(rows), ...notes]);
   return { period: dayText(at), summary };

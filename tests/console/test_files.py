@@ -384,7 +384,7 @@ class Tasks(NewNode):
         self.open_console(width=390)
         self.upload(text("sku,cost", "MUG,10", "POT,0.000001"), "costs")
         self.user.press("Calculate")
-        self.user.sees("The total is 90,071,992,547,409,910.00, without units in transit. It leaves out 1 stock level")
+        self.user.sees("The total on hand is 90,071,992,547,409,910.00. It leaves out 1 stock level")
         exported = self.user.export("For programs").read_text()
         self.assertIn("MUG,1,9007199254740991,10.00,90071992547409910.00,", exported)
         self.assertIn("POT,1,3,0.000001,0.000003,", exported)
@@ -499,7 +499,7 @@ class Reader(Uploading, AccessCase):
         self.assertEqual(self.user.problems(), [])
         self.upload(text("sku,cost", "CUP,1.5"), "costs")
         self.user.press("Calculate")
-        self.user.sees("The total is 12.00, without units in transit. It covers only the stock that your roles allow.")
+        self.user.sees("The total on hand is 12.00. It covers only the stock that your roles allow.")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Closing a month in the console: the cut-off, the value at a period's end, and workbooks in LibreOffice."""
 
+import csv
 import datetime
 import os
 
@@ -66,7 +67,49 @@ class CutOff(Reports):
         self.assertTrue(mug.endswith(",50,-4,6"), mug)
         self.user.press("Value", "main .tabs")
         self.calculate("MUG,2", "POT,10")
-        self.user.sees("The total is 80.00, without units in transit. It is not reduced by a shortfall of 3 units")
+        self.user.sees("The total on hand is 80.00. It is not reduced by a shortfall of 3 units")
+
+
+class InTransit(Reports):
+    def compare(self, query, *options):
+        """Returns the units in transit, after checking each row against the command's."""
+        costs = harness.WORK.new("file") / "costs.csv"
+        costs.write_bytes(text("sku,unit_cost", "MUG,2", "POT,10"))
+        expected = [row for row in self.rows("report", "value", "--costs", costs, "-o", "json", *options) if row.get("sku")]
+        self.user.visit(f"#/reports/value?{query}", "Choose a file")
+        self.calculate("MUG,2", "POT,10")
+        self.user.sees("The total on hand is")
+        shown = csv.DictReader(self.download("For programs").read_text("utf-8-sig").splitlines())
+        parts = ("warehouse", "on_hand", "in_transit", "in_transit_value")
+        rows = [sorted((row["sku"], *(float(row[part]) for part in parts)) for row in each) for each in (shown, expected)]
+        self.assertEqual(*rows)
+        self.assertEqual("may be incomplete" in self.page.text("main"), bool(expected[0]["transit_incomplete"]))
+        return sum(int(row["in_transit"]) for row in expected)
+
+    def test_the_value_equals_that_of_the_command(self):
+        days = [TODAY - datetime.timedelta(days=ago) for ago in range(10)]
+        for sku in ("MUG", "POT"):
+            self.holdfast("stock", "set", sku, 100, "--as-of", noon(days[9]))
+        for name, line in (("open", "MUG=10"), ("late", "POT=7"), ("early", "POT=5"), ("lost", "MUG=3")):
+            self.holdfast("transfer", "ship", name, line, "--to", 2, "--occurred-at", noon(days[4]))
+        self.holdfast("transfer", "receive", "open", "MUG=4", "--occurred-at", noon(days[3]))
+        self.holdfast("transfer", "receive", "late", "--to", 3)
+        self.holdfast("transfer", "receive", "early", "--occurred-at", noon(days[3]))
+        self.holdfast("transfer", "cancel", "lost", "--lost")
+        self.holdfast("transfer", "ship", "order", "MUG=50", "--to", 1, "--from-outside")
+        self.open_console()
+        self.assertEqual(self.compare(""), 6)
+        self.user.sees("With 6 units in transit, worth 12.00, it is 1,194.00.")
+        self.inspect("in-transit")
+        past = f"days=custom&until={days[2]}&by=occurred"
+        options = ("--at", f"{days[2]}T23:59:59.999", "--by", "occurred")
+        self.assertEqual(self.compare(f"{past}&cutoff=none", *options), 16)
+        self.assertEqual(self.compare(f"{past}&cutoff=none&warehouse=2&sku=P", *options, "--warehouse", 2, "--sku-prefix", "P"), 7)
+        self.assertEqual(self.compare(f"{past}&cutoff=5", *options, "--cut-off", "5d"), 16)
+        self.holdfast("transfer", "ship", "late", "POT=1", "--to", 2)
+        self.holdfast("transfer", "receive", "late")
+        self.compare(f"{past}&cutoff=none", *options)
+        self.user.sees("may be incomplete")
 
 
 @libreoffice.required
@@ -92,14 +135,14 @@ class Workbooks(Reports):
         paths.append(self.download("Workbook"))
         self.user.press("Value", "main .tabs")
         self.calculate("00123,61.258666")
-        self.user.sees("The total is 122,517.33, without units in transit.")
+        self.user.sees("The total on hand is 122,517.33.")
         self.user.sees(f"As of {LAST_MONTHS_END} 23:59:59")
         self.user.press("Export")
         self.inspect("value")
         self.page.press("Escape")
         paths.append(self.download("Workbook"))
         self.user.select("days", "Now", "main")
-        self.user.sees("The total is 122,211.04")
+        self.user.sees("The total on hand is 122,211.04")
         self.holdfast("order", "sell", "out", *(f"{sku}=1000" for sku in FRAGILE_SKUS))
         for address, words in (("reports/rates", "00123"), ("changes", "00123")):
             self.user.visit(f"#/{address}", words)
