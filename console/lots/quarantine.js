@@ -6,6 +6,7 @@ import { openTask } from "../forms/task_dialog.js";
 import { action } from "../page.js";
 import { mayStock } from "../scope.js";
 import { readSums } from "../stock_sums.js";
+import { currentStore } from "../store.js";
 import { levelNow, shift, subject } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
 import { counted, nameText } from "../words.js";
@@ -61,6 +62,12 @@ const notice = ({ sku, warehouse }, text, ...buttons) =>
     mayStock(sku, warehouse) && buttons.flatMap((button) => (button ? [" ", button] : [])),
   );
 
+/** A recall concerns all warehouses, but the user acts in one. @template {Key} Level @param {Level[]} levels */
+function storeFirst(levels) {
+  const store = currentStore();
+  return levels.toSorted((a, b) => Number(b.warehouse === store) - Number(a.warehouse === store));
+}
+
 /** What to do about a lot in each stock level of its SKU. @param {import('../messages.d.ts').Lot} lot @param {AbortSignal} signal */
 export async function quarantineNotices({ sku, recalled }, signal) {
   const [unverified, [{ places }]] = await Promise.all([
@@ -70,7 +77,7 @@ export async function quarantineNotices({ sku, recalled }, signal) {
   if (!unverified) {
     return [el("p", { class: "caution" }, `${CANNOT_TELL} In a recall, count all of them by lot.`)];
   }
-  const notices = unverified
+  const notices = storeFirst(unverified)
     .filter(({ sellable }) => recalled && sellable > 0)
     .map((level) =>
       notice(
@@ -79,7 +86,7 @@ export async function quarantineNotices({ sku, recalled }, signal) {
         action("Quarantine", "", () => changeMarks(level, false)),
       ),
     );
-  const levels = places.flatMap((place) => place.stock ?? []);
+  const levels = storeFirst(places.flatMap((place) => place.stock ?? []));
   const quarantines = await Promise.all(levels.map((stock) => readQuarantine(stock, signal)));
   for (const [i, stock] of levels.entries()) {
     const { units, caveat } = quarantines[i];

@@ -67,7 +67,7 @@ export function changesPage(address, again) {
     const stocked = sum?.places.flatMap(({ stock }) => stock?.warehouse ?? []) ?? [];
     signal.throwIfAborted();
     warehouse = sum ? storeOfSku(address, sku, sum) : chosen();
-    fill(table.empty, sku && !stocked.includes(warehouse) ? `This SKU is not stocked${inWarehouse(warehouse)}.` : table.whenEmpty);
+    fill(table.empty, sku && !stocked.includes(warehouse) ? `No such SKU is stocked${inWarehouse(warehouse)}.` : table.whenEmpty);
     const others = stocked.filter((each) => each !== warehouse).map((each) => warehouseName(each));
     if (sku && [...places.options].some(({ value }) => value === String(warehouse))) {
       places.value = String(warehouse);

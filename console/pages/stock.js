@@ -21,7 +21,7 @@ import { adjustStock, markStock, setStock } from '../tasks/stock.js';
 import { expectDelivery, moveStock } from '../tasks/transfers.js';
 import { inWarehouse, isImplied, warehouseName } from '../warehouse_names.js';
 import { counted, name, nameText, number, time } from '../words.js';
-import { MAX_PENDING, pendingTable } from './approvals.js';
+import { concerning, MAX_PENDING, pendingTable } from './approvals.js';
 import { lotsSection } from './lots.js';
 import { linesWith, orderColumns } from './orders.js';
 import { quotasSection } from './quotas.js';
@@ -183,7 +183,7 @@ export function stockPage(address, again) {
     const latest = readAll('ListHistory', 'rows', { ...key, newestFirst: true }, activity.value ? SEARCHED_ROWS : ROWS, signal);
     const [{ rows, next }, items, waiting] = await Promise.all([latest, readItems([sku]), readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal)]);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
-    await Promise.all([places.show(placesOf(total)), pending.show(waiting.rows.filter((row) => row.sku === sku))]);
+    await Promise.all([places.show(placesOf(total)), pending.show(waiting.rows.filter((row) => row.sku === sku).filter(concerning(currentStore(address) && key.warehouse)))]);
     awaiting.hidden = pending.rows.length === 0;
     stock = total.places.find((place) => place.stock?.warehouse === key.warehouse)?.stock;
     item = items.get(sku);

@@ -110,7 +110,7 @@ export function warehousesPage() {
       sums = all.sums;
       await show();
       const levels = [...sums.values()].reduce((count, sum) => count + Number(sum.stocks), 0);
-      fill(told, `Totals include ${counted(levels, 'stock level')}, as of ${fullTimeText(startedAt)}. They do not update by themselves.`, next && ' For so many, reserved units are not totalled.', levels < all.levels && ' Some warehouses are left out.');
+      fill(told, `Totals include ${counted(levels, 'stock level')}. They are from ${fullTimeText(startedAt)}, and do not update by themselves.`, next && ' For so many, reserved units are not totalled.', levels < all.levels && ' Some warehouses are left out.');
     } catch (error) {
       fill(told, `Could not calculate the totals: ${/** @type {Error} */ (error).message}.`);
     }

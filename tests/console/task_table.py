@@ -141,7 +141,7 @@ class TaskCase(TeamCase):
     def give(self, task: Task) -> None:
         self.next_case()
         self.stock(30)
-        if WAITING in task.given:
+        if any(request.get("verdict") == "AWAITS_APPROVAL" for _, request in task.given):
             self.require_approvals()
         for method, request in task.given:
             terms = {"channel": self.channel} if method in ("Reserve", "DeductNow") else {}

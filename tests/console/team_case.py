@@ -45,6 +45,8 @@ class TeamCase(AccessCase):
     def setUp(self) -> None:
         super().setUp()
         self.next_case()
+        for name, user in self.users.items():
+            user.page.tab.evaluate("(key) => sessionStorage.removeItem(key)", f"holdfast.store {json.dumps(name)}")
 
     def next_case(self) -> None:
         self.tag = f"T{next(numbers)}"

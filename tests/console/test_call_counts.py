@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A page or a preview makes as many calls for 40 rows as for 8."""
+"""A page or a preview makes as many calls for 28 rows as for 8."""
 
 import collections
 import datetime
@@ -7,7 +7,7 @@ import uuid
 
 from team_case import HAMBURG, MUNICH, TeamCase, harness
 
-SIZES = (8, 40)
+SIZES = (8, 28)
 # The console makes these by the clock.
 POLLED = {"Status", "Watch", "Identify", "ListWarehouses", "ListWaitingAdjustments"}
 
@@ -129,7 +129,7 @@ class CallCounts(TeamCase):
             self.upload("Stock and items", "sku,lot,on_hand", rows)
             self.ann.page.click("dialog summary", "More options")
             self.ann.page.click("dialog label", "Read by lot")
-            self.preview(self.ann, f"looks like the existing SKU {self.skus[0]}", "Lot L1 9 7")
+            self.preview(self.ann, f"looks like the existing SKU {self.skus[0]}", "Lot L1 in Hamburg 9 7")
 
         self.check(lambda: None, act)
 

@@ -79,7 +79,8 @@ class ChosenStore(TaskCase):
         for page, (rest, text) in PAGES.items():
             with self.subTest(page):
                 self.ann.visit(self.filled(f"#/{page}{rest}"), self.filled(text))
-                self.assertNotRegex(self.ann.page.settled(SHOWN), f"Hamburg|{self.tag}-1|All warehouses")
+                without_transfers = re.sub("HamburgMunich|MunichHamburg", "", self.ann.page.settled(SHOWN))
+                self.assertNotRegex(without_transfers, f"Hamburg|{self.tag}-1|All warehouses")
         self.ann.visit("#/approvals", "1 more change is pending in other warehouses")
         self.inspect(self.ann, "approvals")
 

@@ -139,7 +139,7 @@ class Wording(TeamCase):
         self.stock(9)
         ann = self.user("ann")
         ann.start("#/warehouses", "Calculate totals")
-        ann.sees(", as of 20")
+        ann.sees("They are from 20")
         self.inspect(ann, "warehouses")
 
     def test_the_connection_is_readable_on_a_small_phone(self):

@@ -102,6 +102,7 @@ class Login(AccessCase):
 
         user.pick("Move")
         user.choose("Ship")
+        user.select("to", "Warehouse 1")
         user.press("Continue", "dialog")
         user.sees("Incoming +1", "dialog .preview")  # kim may not read the destination
         user.press("Ship 1 unit", "dialog")

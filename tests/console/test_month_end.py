@@ -106,8 +106,8 @@ class InTransit(Reports):
         self.assertEqual(self.compare(f"{past}&cutoff=none", *options), 16)
         self.assertEqual(self.compare(f"{past}&cutoff=none&warehouse=2&sku=P", *options, "--warehouse", 2, "--sku-prefix", "P"), 7)
         self.assertEqual(self.compare(f"{past}&cutoff=5", *options, "--cut-off", "5d"), 16)
-        self.holdfast("transfer", "ship", "late", "POT=1", "--to", 2)
-        self.holdfast("transfer", "receive", "late")
+        self.holdfast("transfer", "ship", "late", "POT=1", "--to", 2, "--yes")
+        self.holdfast("transfer", "receive", "late", "--yes")
         self.compare(f"{past}&cutoff=none", *options)
         self.user.sees("may be incomplete")
 
