@@ -177,10 +177,9 @@ async function planQuota({ sku, warehouse }, channel, data, shown) {
   return {
     steps: [{ method: "PutQuota", request: { sku, warehouse, channel, ...terms } }],
     basis: JSON.stringify(changes),
-    doubts,
+    doubts: shown ? doubts : [await channelDoubt(channel)],
     words: `Save quota for ${nameText(channel)}`,
     changes,
-    doubts: [!current && (await channelDoubt(channel))],
     cautions: [
       (current?.used ?? 0) > 0 &&
         (keepsUsed
