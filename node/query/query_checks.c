@@ -345,8 +345,21 @@ bool query_check_list_past_stock(const void *decoded, struct error *error)
 bool query_check_list_lots(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListLotsRequest *request = decoded;
-    return request->n_keys <= LIMIT_PAGE_ROWS ||
-           error_set(error, "%zu keys: at most %d are allowed", request->n_keys, LIMIT_PAGE_ROWS);
+    if (request->n_keys > LIMIT_PAGE_ROWS) {
+        return error_set(error, "%zu keys: at most %d are allowed", request->n_keys,
+                         LIMIT_PAGE_ROWS);
+    }
+    if (request->n_keys != 0 && (request->page_token[0] != '\0' || request->sku[0] != '\0' ||
+                                 request->sku_prefix[0] != '\0' || request->lot[0] != '\0')) {
+        return error_set(error, "keys cannot be combined with page_token, sku, sku_prefix or lot");
+    }
+    for (size_t i = 0; i < request->n_keys; i++) {
+        if (!check_id("sku", request->keys[i]->sku, error) ||
+            !check_id("lot", request->keys[i]->lot, error)) {
+            return error_wrap(error, "keys[%zu]", i);
+        }
+    }
+    return true;
 }
 
 bool query_check_list_lot_stock(const void *decoded, struct error *error)

@@ -51,6 +51,25 @@ static bool visit_lot(void *context, struct bytes sku, struct bytes lot,
     return page_pack_row(&list->page, &row.base, cursor);
 }
 
+static bool list_lot_keys(struct lot_page *list, const Holdfast__V1__ListLotsRequest *request)
+{
+    struct query_run *run = list->page.run;
+    list->page.size = LIMIT_PAGE_ROWS;
+    for (size_t i = 0; i < request->n_keys; i++) {
+        const struct bytes sku = bytes_of_string(request->keys[i]->sku);
+        const struct bytes lot = bytes_of_string(request->keys[i]->lot);
+        struct lot_record record;
+        bool found;
+        if (!ledger_get_lot(run->ledger, sku, lot, &record, &found, run->error)) {
+            return false;
+        }
+        if (found) {
+            visit_lot(list, sku, lot, &record, bytes_of(nullptr, 0));
+        }
+    }
+    return true;
+}
+
 bool query_run_list_lots(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListLotsRequest *request = decoded;
@@ -62,8 +81,9 @@ bool query_run_list_lots(struct query_run *run, const void *decoded)
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer resume_cursor = {0};
     narrow_to_scope(run, &filter);
-    bool ok = ledger_list_lots(run->ledger, &filter, cursor, visit_lot, &list, &resume_cursor,
-                               run->error);
+    bool ok = request->n_keys > 0 ? list_lot_keys(&list, request)
+                                  : ledger_list_lots(run->ledger, &filter, cursor, visit_lot, &list,
+                                                     &resume_cursor, run->error);
     if (ok) {
         PAGE_ANSWER(&list.page, &resume_cursor, &response);
     }
