@@ -3,10 +3,11 @@
 //
 // Two bookings may be the same units if they take them from the same source of one stock level: from outside, or from
 // one condition. They are not if they belong to different orders or transfers, so a shop's sales cause no question.
+import { readLevelHistory } from "../batches.js";
 import { unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { ledgerNow } from "../live.js";
-import { readAll } from "../paging.js";
+import { MAX_PAGE_SIZE, readAll } from "../paging.js";
 import { mayRead } from "../scope.js";
 import { keyText, levelsNow } from "../tasks/levels.js";
 import { change, nameText, number, someOf, timeText } from "../words.js";
@@ -129,6 +130,20 @@ async function rowsOfLevel(booking, since) {
     : { rows: [], next: "" };
 }
 
+/** One list for each operation covers all stock levels, which takes fewer calls if there are many. @param {Booking[]} bookings @param {string} since */
+async function rowsOfLevels(bookings, since) {
+  const ops = Object.keys(VERBS).filter(isOtherThanSale);
+  /** @param {Booking} booking */
+  const byOperation = async (booking) => {
+    const request = { sku: booking.sku, warehouse: booking.warehouse, since, count: MAX_PAGES * MAX_PAGE_SIZE };
+    const lists = await Promise.all(ops.map((op) => readLevelHistory({ ...request, op })));
+    const rows = lists.flatMap((list) => list.rows).filter((row) => mayRepeat(booking, row));
+    rows.sort((a, b) => Number(a.logIndex) - Number(b.logIndex) || a.sub - b.sub);
+    return { rows, next: lists.some(({ isPartial }) => isPartial) ? "more" : "" };
+  };
+  return Promise.all(bookings.map((each) => (bookings.length < ops.length ? rowsOfLevel(each, since) : byOperation(each))));
+}
+
 /** The order's own shipments or returns of these SKUs, in any warehouse. @param {Booking[]} bookings of one order @param {string} since */
 function rowsOfOrder(bookings, since) {
   const [{ orderId, source }] = bookings;
@@ -142,9 +157,8 @@ async function bookedSince(bookings, openedAt) {
   const since = new Date(openedAt).toISOString();
   const levels = await levelsNow(bookings);
   const lists = bookings[0].orderId === undefined ? [] : [await unlessDenied(rowsOfOrder(bookings, since))];
-  for (const booking of bookings.filter((_, i) => Date.parse(levels[i]?.updatedAt ?? "") >= openedAt)) {
-    lists.push(await rowsOfLevel(booking, since));
-  }
+  const changed = bookings.filter((_, i) => Date.parse(levels[i]?.updatedAt ?? "") >= openedAt);
+  lists.push(...(await rowsOfLevels(changed, since)));
   return { rows: lists.flatMap((list) => list?.rows ?? []), isPartial: lists.some((list) => list?.next) };
 }
 

@@ -62,6 +62,19 @@ class CallCounts(TeamCase):
 
         self.check(prepare, lambda: self.ann.visit(f"#/transfer/{self.tag}", f"{self.skus[-1]} Supplier 2 1 1 1"))
 
+    def test_a_receipt_while_its_skus_sell(self):
+        def prepare():
+            self.command("ShipTransfer", transferId=self.tag, fromOutside=True, toWarehouse=1, lines=self.all_lines)
+
+        def act():
+            self.ann.start(f"#/transfer/{self.tag}", "Receive")
+            self.ann.sees(self.skus[-1], "dialog")
+            self.command("DeductNow", orderId=self.tag, lines=self.all_lines)
+            self.command("AdjustStock", sku=self.skus[-1], change=2, reason="FOUND")
+            self.preview(self.ann, "admin booked +2")
+
+        self.check(prepare, act)
+
     def test_the_lists_of_transfers(self):
         def prepare():
             line = {"sku": self.skus[0], "quantity": 1}
