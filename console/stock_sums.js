@@ -72,7 +72,7 @@ export async function readSums(skus, signal) {
 export async function readFirstSums(skus, maxLevels, signal) {
   /** @type {Sum[]} */
   const sums = [];
-  for (let [size, levels, widest] = [FIRST_SKUS, 0, 1]; sums.length < skus.length && levels < maxLevels && size > 0; ) {
+  for (let [size, levels, widest] = [FIRST_SKUS, 0, 1]; sums.length < skus.length && levels < maxLevels && size > 0;) {
     try {
       const some = await readSums(skus.slice(sums.length, sums.length + size), signal);
       sums.push(...some);

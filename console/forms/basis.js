@@ -141,7 +141,9 @@ async function rowsOfLevels(bookings, since) {
     rows.sort((a, b) => Number(a.logIndex) - Number(b.logIndex) || a.sub - b.sub);
     return { rows, next: lists.some(({ isPartial }) => isPartial) ? "more" : "" };
   };
-  return Promise.all(bookings.map((each) => (bookings.length < ops.length ? rowsOfLevel(each, since) : byOperation(each))));
+  return Promise.all(
+    bookings.map((each) => (bookings.length < ops.length ? rowsOfLevel(each, since) : byOperation(each))),
+  );
 }
 
 /** The order's own shipments or returns of these SKUs, in any warehouse. @param {Booking[]} bookings of one order @param {string} since */

@@ -63,7 +63,9 @@ async function listLotStock(request, count, signal) {
   const indexes = new Map();
   /** @param {import('../messages.d.ts').ListLotStockResponse} page */
   const onPage = ({ rows, logIndex }) => rows.forEach((row) => indexes.set(levelId(row), Number(logIndex)));
-  return { rows: await readWhole("ListLotStock", "rows", request, count, signal, { onPage }), indexes };
+  /** @type {LotStock[]} */
+  const rows = await readWhole("ListLotStock", "rows", request, count, signal, { onPage });
+  return { rows, indexes };
 }
 
 /** @type {(filter: LotFilter, signal?: AbortSignal) => Promise<LevelLots>} */

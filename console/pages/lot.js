@@ -137,7 +137,9 @@ async function possibleOrdersOf({ sku, lot }, rows, isPurged, signal) {
   const found = await Promise.all(
     [...arrivals]
       .sort(([a], [b]) => a - b)
-      .map(([warehouse, since]) => readPossibleOrders({ sku, warehouse, lot, since: isPurged ? undefined : since }, signal)),
+      .map(([warehouse, since]) =>
+        readPossibleOrders({ sku, warehouse, lot, since: isPurged ? undefined : since }, signal),
+      ),
   );
   return {
     sales: found.flatMap(({ sales }) => sales),

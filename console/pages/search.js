@@ -132,7 +132,9 @@ async function findSkus(text, maxLevels, signal) {
     /[\p{L}\p{N}]/u.test(text) ? itemSkus({ query: text }, signal) : [],
   ]);
   // The exact spelling may sort after many others.
-  const exact = stocked.hasMore ? await skusOf("ListStock", "stocks", { skuPrefix: text, retiredToo: true }, signal) : [];
+  const exact = stocked.hasMore
+    ? await skusOf("ListStock", "stocks", { skuPrefix: text, retiredToo: true }, signal)
+    : [];
   const skus = [...new Set([...barcoded, ...exact, ...stocked.skus, ...named])];
   const hasMore = skus.length > MAX_SKUS || stocked.hasMore;
   return { sums: await withSums(skus.slice(0, MAX_SKUS), maxLevels, signal), hasMore };

@@ -110,9 +110,17 @@ const fromOrTo = (store) =>
 /** The transfers that bring a SKU to a warehouse; 0: to any. @param {string} sku @param {number} warehouse @param {AbortSignal} signal */
 async function transfersOf(sku, warehouse, signal) {
   /** @param {Transfer} transfer */
-  const keep = ({ toWarehouse, lines }) => [0, toWarehouse].includes(warehouse) && lines.some((line) => line.sku === sku);
+  const keep = ({ toWarehouse, lines }) =>
+    [0, toWarehouse].includes(warehouse) && lines.some((line) => line.sku === sku);
   const reading = { keep, maxPages: MAX_SEARCHED_PAGES };
-  const { rows, next } = await readAll("ListTransfers", "transfers", { withLines: true }, MAX_SEARCHED, signal, reading);
+  const { rows, next } = await readAll(
+    "ListTransfers",
+    "transfers",
+    { withLines: true },
+    MAX_SEARCHED,
+    signal,
+    reading,
+  );
   return { found: rows, isPartial: next !== "" };
 }
 

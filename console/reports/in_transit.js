@@ -154,7 +154,9 @@ async function pastTransit(open, filter, at) {
 function currentTransit(open, { warehouse, skuPrefix }) {
   const levels = open
     .filter(({ fromOutside, toWarehouse }) => !fromOutside && [0, toWarehouse].includes(warehouse))
-    .flatMap(({ lines, toWarehouse }) => lines.map(({ sku, quantity }) => ({ sku, warehouse: toWarehouse, units: quantity })))
+    .flatMap(({ lines, toWarehouse }) =>
+      lines.map(({ sku, quantity }) => ({ sku, warehouse: toWarehouse, units: quantity })),
+    )
     .filter(({ sku }) => sku.startsWith(skuPrefix));
   return { levels, isKnown: true, isIncomplete: false };
 }

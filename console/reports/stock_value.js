@@ -89,7 +89,9 @@ async function closingQuantities(request, at) {
 function transitNotes({ cutOff }, report, { levels, isKnown, isIncomplete }) {
   const lacksTransit = !isKnown || isIncomplete;
   return [
-    cutOff && report && (report.isFinal && lacksTransit ? "Not final: units in transit may be missing." : finalityText(report)),
+    cutOff &&
+      report &&
+      (report.isFinal && lacksTransit ? "Not final: units in transit may be missing." : finalityText(report)),
     !isKnown && "Units in transit are left out, because your roles do not cover both ends of a transfer.",
     isIncomplete &&
       "The units in transit may be incomplete: a transfer of that time has been purged, its reference was reused, or it was received in a warehouse that you may not see.",

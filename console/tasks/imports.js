@@ -69,7 +69,9 @@ async function sortOut(reading, all) {
   const merged = [];
   const warned = [];
   const edits = all.map(mergeEdits).map((edit) => ({ ...edit, reason: reasonToSkip(edit.pair) }));
-  const stops = await Promise.all(edits.map(({ pair, reason }) => (reason ? undefined : unsellableStop(reading, pair))));
+  const stops = await Promise.all(
+    edits.map(({ pair, reason }) => (reason ? undefined : unsellableStop(reading, pair))),
+  );
   for (const [i, { pair, problems, reason }] of edits.entries()) {
     const stop = stops[i];
     const objection = stop && `the stock level ${withoutAdvice(stop.text)} (see More options)`;

@@ -98,10 +98,7 @@ async function planDelivery(editor, data) {
   return {
     steps: [{ method: "ShipTransfer", request }],
     basis: String(reused),
-    doubts: [
-      isInstallment && `${reused} Confirm only if this is a further installment.`,
-      await skuDoubt(unknown),
-    ],
+    doubts: [isInstallment && `${reused} Confirm only if this is a further installment.`, await skuDoubt(unknown)],
     words: `Expect ${counted(unitsOf(lines), "unit")}`,
     changes: lines.map((line, i) => shift(subject(line, "Incoming"), levels[i]?.incoming ?? 0, line.quantity)),
     cautions: [

@@ -30,7 +30,9 @@ class CallCounts(TeamCase):
             self.ann.visit("#/settings", "Settings")
             self.skus = [f"{self.tag}-{i:02}" for i in range(size)]
             self.all_lines = [{"sku": sku, "quantity": 2} for sku in self.skus]
-            self.execute("setStock", ({"sku": sku, "onHand": 9, "lots": [{"lot": "L1", "quantity": 9}]} for sku in self.skus))
+            self.execute(
+                "setStock", ({"sku": sku, "onHand": 9, "lots": [{"lot": "L1", "quantity": 9}]} for sku in self.skus)
+            )
             prepare()
             calls = set()
 
@@ -129,7 +131,9 @@ class CallCounts(TeamCase):
             for warehouse in range(3, 3 + len(self.skus)):
                 level = {"sku": self.skus[0], "warehouse": warehouse}
                 self.command("SetStock", **level, onHand=9, lots=[{"lot": "L1", "quantity": 5}])
-                self.command("MarkStock", **level, quantity=2, condition="INSPECTION", reason="RECALL_CHECK", force=True)
+                self.command(
+                    "MarkStock", **level, quantity=2, condition="INSPECTION", reason="RECALL_CHECK", force=True
+                )
 
         def act():
             self.ann.visit(f"#/lot/{self.skus[0]}/L1", f"Warehouse {2 + len(self.skus)}: 2 units are in quarantine")
@@ -151,7 +155,9 @@ class CallCounts(TeamCase):
             self.command("OpenCount", countId=self.tag, lines=[{"sku": sku} for sku in self.skus])
 
         def act():
-            minute = datetime.datetime.now(datetime.UTC).replace(second=0, microsecond=0) - datetime.timedelta(minutes=5)
+            minute = datetime.datetime.now(datetime.UTC).replace(second=0, microsecond=0) - datetime.timedelta(
+                minutes=5
+            )
             self.upload("Count sheet", "sku,counted,counted_at", [f"{sku},7,{minute.isoformat()}" for sku in self.skus])
             self.ann.page.locate("dialog [name=count]").select_option(self.tag)
             self.preview(self.ann, f"Submit {len(self.skus)} SKUs")

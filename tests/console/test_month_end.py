@@ -75,13 +75,17 @@ class InTransit(Reports):
         """Returns the units in transit, after checking each row against the command's."""
         costs = harness.WORK.new("file") / "costs.csv"
         costs.write_bytes(text("sku,unit_cost", "MUG,2", "POT,10"))
-        expected = [row for row in self.rows("report", "value", "--costs", costs, "-o", "json", *options) if row.get("sku")]
+        expected = [
+            row for row in self.rows("report", "value", "--costs", costs, "-o", "json", *options) if row.get("sku")
+        ]
         self.user.visit(f"#/reports/value?{query}", "Choose a file")
         self.calculate("MUG,2", "POT,10")
         self.user.sees("The total on hand is")
         shown = csv.DictReader(self.download("For programs").read_text("utf-8-sig").splitlines())
         parts = ("warehouse", "on_hand", "in_transit", "in_transit_value")
-        rows = [sorted((row["sku"], *(float(row[part]) for part in parts)) for row in each) for each in (shown, expected)]
+        rows = [
+            sorted((row["sku"], *(float(row[part]) for part in parts)) for row in each) for each in (shown, expected)
+        ]
         self.assertEqual(*rows)
         self.assertEqual("may be incomplete" in self.page.text("main"), bool(expected[0]["transit_incomplete"]))
         return sum(int(row["in_transit"]) for row in expected)
@@ -104,7 +108,9 @@ class InTransit(Reports):
         past = f"days=custom&until={days[2]}&by=occurred"
         options = ("--at", f"{days[2]}T23:59:59.999", "--by", "occurred")
         self.assertEqual(self.compare(f"{past}&cutoff=none", *options), 16)
-        self.assertEqual(self.compare(f"{past}&cutoff=none&warehouse=2&sku=P", *options, "--warehouse", 2, "--sku-prefix", "P"), 7)
+        self.assertEqual(
+            self.compare(f"{past}&cutoff=none&warehouse=2&sku=P", *options, "--warehouse", 2, "--sku-prefix", "P"), 7
+        )
         self.assertEqual(self.compare(f"{past}&cutoff=5", *options, "--cut-off", "5d"), 16)
         self.holdfast("transfer", "ship", "late", "POT=1", "--to", 2, "--yes")
         self.holdfast("transfer", "receive", "late", "--yes")
