@@ -88,10 +88,11 @@ function shortageDoubt(waiting, stock, earlier = 0) {
   // A write-off may take units in any condition. A set must only leave the reserved ones.
   const free = stock.sellable - stock.reserved + (lots.length > 0 ? stock.blocked : 0);
   const units = Math.max(0, (isWriteOff ? stock.onHand : free) + earlier);
+  const cause = earlier === 0 ? `, with ${onHandText(stock, stock.reserved)}` : " after the changes above it";
   return (
     -by > units &&
     !(waiting.set && stock.reserved === 0) &&
-    `Expect a refusal of ${change(by)} for ${nameText(sku)}: only ${number(units)} can be removed. It has ${onHandText(stock, stock.reserved)}. Reject the request, or correct the stock first.`
+    `Expect a refusal of ${change(by)} for ${nameText(sku)}: only ${number(units)} can be removed${cause}. Reject the request, or correct the stock first.`
   );
 }
 
