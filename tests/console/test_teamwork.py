@@ -2,6 +2,7 @@
 """Two users do the same work at once, while the shop sells."""
 
 import concurrent.futures
+import datetime
 import json
 import pathlib
 import re
@@ -96,7 +97,11 @@ class EveryTask(TaskCase):
             self.confirm(bob)
             is_held = "document.querySelector('dialog [name=isChecked]:invalid')"
             bob.page.wait(f"{told} || {is_held} || window.notices.shift()")
-        self.assertEqual(self.state(), before)
+        if name == "extendOrder":  # both hold it for five hours from their own now, which must not add up
+            expiry = datetime.datetime.fromisoformat(self.call("GetOrder", orderId=self.tag)["order"]["expiresAt"])
+            self.assertAlmostEqual(expiry.timestamp() - time.time(), 5 * 3600, delta=600)
+        else:
+            self.assertEqual(self.state(), before)
 
     def check_all(self, check: Callable[[str], None]) -> None:
         for name in (name for name, task in TASKS.items() if task.second != NO_STOCK):
