@@ -3,7 +3,7 @@
  *
  * A part is sent immediately if the queue is empty and the token bucket has tokens. Otherwise it is
  * queued, and the timer sends it later. The timer is active if and only if the queue is not
- * empty.
+ * empty, and the tokens for the first part are then already reserved.
  */
 #include "bulk_sender.h"
 
@@ -15,38 +15,41 @@
  * millisecond. */
 #define BURST_BYTES (UINT64_C(4) * LIMIT_CHECKPOINT_PART_BYTES)
 
-static void send_now(struct bulk_sender *sender, uint64_t peer_id,
-                     const struct peer_message *message)
+static void drop(struct bulk_sender *sender, size_t place)
 {
-    const struct entry *data = message->checkpoint_part.data;
-    token_bucket_take(&sender->bucket, uv_hrtime(), data != NULL ? data->data.len : 0);
-    sender->send(sender->context, peer_id, message);
+    struct bulk_part *part = &sender->waiting[place];
+    peer_message_free(&part->message);
+    sender->waiting_count--;
+    memmove(part, part + 1, (sender->waiting_count - place) * sizeof *part);
 }
 
-static void drop_first(struct bulk_sender *sender)
+static void send_first(struct bulk_sender *sender)
 {
-    peer_message_free(&sender->waiting[0].message);
-    sender->waiting_count--;
-    memmove(sender->waiting, sender->waiting + 1, sender->waiting_count * sizeof(struct bulk_part));
+    sender->send(sender->context, sender->waiting[0].peer_id, &sender->waiting[0].message);
+    drop(sender, 0);
+}
+
+static void on_timer(uv_timer_t *timer);
+
+static void send_queued(struct bulk_sender *sender)
+{
+    while (sender->waiting_count > 0) {
+        const struct entry *data = sender->waiting[0].message.checkpoint_part.data;
+        uint64_t wait_ms = token_bucket_reserve_ms(&sender->bucket, uv_hrtime(),
+                                                   data != NULL ? data->data.len : 0);
+        if (wait_ms != 0) {
+            uv_update_time(sender->timer.loop);
+            uv_timer_start(&sender->timer, on_timer, wait_ms, 0);
+            return;
+        }
+        send_first(sender);
+    }
 }
 
 static void on_timer(uv_timer_t *timer)
 {
-    struct bulk_sender *sender = timer->data;
-    uint64_t wait_ns = 0;
-    while (sender->waiting_count > 0) {
-        wait_ns = token_bucket_wait_ns(&sender->bucket, uv_hrtime());
-        if (wait_ns != 0) {
-            break;
-        }
-        send_now(sender, sender->waiting[0].peer_id, &sender->waiting[0].message);
-        drop_first(sender);
-    }
-    if (sender->waiting_count > 0) {
-        uv_update_time(timer->loop);
-        /* Round the wait up to whole milliseconds. */
-        uv_timer_start(timer, on_timer, wait_ns / 1000000 + 1, 0);
-    }
+    send_first(timer->data);
+    send_queued(timer->data);
 }
 
 void bulk_sender_open(struct bulk_sender *sender, uv_loop_t *loop, uint64_t rate,
@@ -65,24 +68,33 @@ void bulk_sender_set_rate(struct bulk_sender *sender, uint64_t rate)
     sender->bucket = token_bucket_of(rate, BURST_BYTES);
 }
 
-/* Queues a copy of the part, in place of any part that is queued for the same peer. Drops the part
- * if the queue is full. */
+/* Queues a copy of the part. A repeated part replaces its queued copy, and keeps that place. Drops
+ * the part if the queue is full. */
 static void queue_part(struct bulk_sender *sender, uint64_t peer_id,
                        const struct peer_message *part)
 {
-    size_t slot = 0;
-    while (slot < sender->waiting_count && sender->waiting[slot].peer_id != peer_id) {
-        slot++;
+    size_t peer_count = 0;
+    size_t oldest = 0;
+    for (size_t i = sender->waiting_count; i-- > 0;) {
+        struct bulk_part *queued = &sender->waiting[i];
+        if (queued->peer_id != peer_id) {
+            continue;
+        }
+        if (peer_message_is_same_part(&queued->message, part)) {
+            peer_message_free(&queued->message);
+            queued->message = peer_message_copy(part);
+            return;
+        }
+        peer_count++;
+        oldest = i;
     }
-    if (slot == LIMIT_NODES) {
-        return;
+    if (peer_count == LIMIT_CHECKPOINT_WINDOW) {
+        drop(sender, oldest);
     }
-    if (slot < sender->waiting_count) {
-        peer_message_free(&sender->waiting[slot].message);
-    } else {
-        sender->waiting_count++;
+    if (sender->waiting_count < BULK_QUEUE_PARTS) {
+        sender->waiting[sender->waiting_count++] =
+            (struct bulk_part){peer_id, peer_message_copy(part)};
     }
-    sender->waiting[slot] = (struct bulk_part){peer_id, peer_message_copy(part)};
 }
 
 void bulk_sender_send(struct bulk_sender *sender, uint64_t peer_id,
@@ -90,14 +102,11 @@ void bulk_sender_send(struct bulk_sender *sender, uint64_t peer_id,
 {
     if (message->type != PEER_CHECKPOINT_PART) {
         sender->send(sender->context, peer_id, message);
-    } else if (sender->waiting_count == 0 &&
-               token_bucket_wait_ns(&sender->bucket, uv_hrtime()) == 0) {
-        send_now(sender, peer_id, message);
-    } else {
-        queue_part(sender, peer_id, message);
-        if (!uv_is_active((uv_handle_t *)&sender->timer)) {
-            on_timer(&sender->timer); /* starts the timer */
-        }
+        return;
+    }
+    queue_part(sender, peer_id, message);
+    if (!uv_is_active((uv_handle_t *)&sender->timer)) {
+        send_queued(sender);
     }
 }
 
@@ -110,7 +119,7 @@ static void on_closed(uv_handle_t *handle)
 void bulk_sender_close(struct bulk_sender *sender, void (*closed)(void *context))
 {
     while (sender->waiting_count > 0) {
-        drop_first(sender);
+        drop(sender, 0);
     }
     sender->closed = closed;
     uv_close((uv_handle_t *)&sender->timer, on_closed);

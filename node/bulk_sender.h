@@ -4,9 +4,9 @@
  * A snapshot is transferred in parts, which the receiving node requests. Requests are sent
  * immediately. The parts themselves are sent in FIFO order, as fast as --snapshot-rate allows.
  *
- * At most one part is queued for each peer. A newer part replaces the queued one, because the peer
- * has sent a new request. No function here can fail: if a message is dropped, the receiving node
- * repeats its request (node/core/snapshot/fetching.c).
+ * At most LIMIT_CHECKPOINT_WINDOW parts are queued for each peer, and each of them once. A further
+ * part displaces the oldest, for which the peer is no longer waiting. No function here can fail: if
+ * a message is dropped, the receiving node repeats its request (node/core/snapshot/fetching.c).
  *
  * Threads: event loop only.
  */
@@ -19,6 +19,8 @@
 #include "raft/message.h"
 #include "token_bucket.h"
 
+constexpr size_t BULK_QUEUE_PARTS = (size_t)LIMIT_NODES * LIMIT_CHECKPOINT_WINDOW;
+
 struct bulk_part {
     uint64_t peer_id;
     struct peer_message message;
@@ -27,7 +29,7 @@ struct bulk_part {
 struct bulk_sender {
     uv_timer_t timer; /* fires when the next part may be sent */
     struct token_bucket bucket;
-    struct bulk_part waiting[LIMIT_NODES]; /* queued parts, oldest first */
+    struct bulk_part waiting[BULK_QUEUE_PARTS]; /* queued parts, oldest first */
     size_t waiting_count;
     void (*send)(void *context, uint64_t peer_id, const struct peer_message *message);
     void *context;

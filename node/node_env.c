@@ -61,6 +61,12 @@ static void env_send_bulk(void *context, uint64_t peer_id, const struct peer_mes
     bulk_sender_send(&node->bulk_sender, peer_id, message);
 }
 
+static uint32_t env_checkpoint_window(void *context, uint64_t peer_id)
+{
+    const struct node *node = context;
+    return transport_checkpoint_window(node->peers.transport, peer_id);
+}
+
 static bool env_write_log(void *context, uint64_t generation, uint64_t first_index,
                           struct entry *const *entries, size_t count, struct error *error)
 {
@@ -217,6 +223,7 @@ bool node_open_core(struct node *node, struct error *error)
         .iteration_us = env_iteration_us,
         .send = env_send,
         .send_bulk = env_send_bulk,
+        .checkpoint_window = env_checkpoint_window,
         .write_log = env_write_log,
         .applies_later = env_applies_later,
         .prefetches = env_prefetches,

@@ -48,3 +48,10 @@ void token_bucket_take(struct token_bucket *bucket, uint64_t now_ns, size_t byte
         bucket->full_ns = from_ns + refill_ns(bucket->rate, bytes);
     }
 }
+
+uint64_t token_bucket_reserve_ms(struct token_bucket *bucket, uint64_t now_ns, size_t bytes)
+{
+    uint64_t wait_ns = token_bucket_wait_ns(bucket, now_ns);
+    token_bucket_take(bucket, now_ns, bytes);
+    return (wait_ns + 999999) / 1000000;
+}

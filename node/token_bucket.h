@@ -31,5 +31,8 @@ struct token_bucket token_bucket_of(uint64_t rate, uint64_t burst_bytes);
 uint64_t token_bucket_wait_ns(const struct token_bucket *bucket, uint64_t now_ns);
 /* Takes `bytes` tokens, which must be at most 1 GiB. */
 void token_bucket_take(struct token_bucket *bucket, uint64_t now_ns, size_t bytes);
+/* Takes the tokens now, and returns the milliseconds after which the caller may use them. Callers
+ * that share a bucket this way take turns, whereas those that poll it can starve each other. */
+uint64_t token_bucket_reserve_ms(struct token_bucket *bucket, uint64_t now_ns, size_t bytes);
 
 #endif

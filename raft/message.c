@@ -45,3 +45,11 @@ struct peer_message peer_message_copy(const struct peer_message *message)
     }
     return copy;
 }
+
+bool peer_message_is_same_part(const struct peer_message *a, const struct peer_message *b)
+{
+    return a->type == PEER_CHECKPOINT_PART && b->type == PEER_CHECKPOINT_PART &&
+           hash128_equal(a->checkpoint_part.checkpoint, b->checkpoint_part.checkpoint) &&
+           a->checkpoint_part.file == b->checkpoint_part.file &&
+           a->checkpoint_part.offset == b->checkpoint_part.offset;
+}

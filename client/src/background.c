@@ -162,6 +162,8 @@ static void invoke_callback(const struct program_callback *callback, void *objec
         callback->on_order(callback->user, object);
     } else if (callback->on_health != NULL) {
         callback->on_health(callback->user, object);
+    } else if (callback->on_backup_part != NULL) {
+        callback->on_backup_part(callback->user, object);
     } else {
         callback->on_identity(callback->user, object);
     }
@@ -479,7 +481,8 @@ int request_submit(struct request *request, const char *path, const hf_call_opti
     struct call *call = request->call;
     call->callback = callback;
     if (callback.on_results == NULL && callback.on_stocks == NULL && callback.on_identity == NULL &&
-        callback.on_health == NULL && callback.on_order == NULL && request->refusal == HF_OK) {
+        callback.on_health == NULL && callback.on_order == NULL &&
+        callback.on_backup_part == NULL && request->refusal == HF_OK) {
         error_set(&request->error, "callback is NULL");
         refuse(request, HF_INVALID_ARGUMENT);
     }

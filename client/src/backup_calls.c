@@ -47,6 +47,7 @@ static void fill_backup(hf_incremental_backup *incremental, struct arena *arena,
         }
     }
     incremental->identities = identities;
+    incremental->max_reads = reply->max_reads;
     backup->backup_id = decode_text(arena, reply->backup_id);
     backup->node_id = reply->node_id;
     backup->cluster_id = decode_text(arena, reply->cluster_id);
@@ -190,20 +191,44 @@ static const struct reply_shape REPLY_FINISH = {.size = sizeof(hf_backup_part),
                                                 .set_failure = fail_part,
                                                 .marks_resent = false};
 
+static void prepare_read(struct request *request, const char *endpoint, const char *backup_id,
+                         const hf_backup_range *range)
+{
+    if (range == nullptr) {
+        request_check(request, error_set(&request->error, "range is NULL"));
+        return;
+    }
+    Holdfast__V1__ReadBackupRequest message = HOLDFAST__V1__READ_BACKUP_REQUEST__INIT;
+    message.backup_id = (char *)backup_id;
+    message.file = range->file;
+    message.offset = range->offset;
+    message.max_bytes = range->max_bytes;
+    request_check(request, encode(request, backup_id, &message.base));
+    request_pin_endpoint(request, endpoint);
+}
+
 hf_verdict hf_read_backup(hf_client *client, const char *endpoint, const char *backup_id,
                           uint32_t file, uint64_t offset, const hf_call_options *options,
                           hf_backup_part **out)
 {
     struct request request;
     if (request_begin(&request, client, REQUEST_WAITS, &REPLY_PART, REPLY_ARENA_BYTES)) {
-        Holdfast__V1__ReadBackupRequest message = HOLDFAST__V1__READ_BACKUP_REQUEST__INIT;
-        message.backup_id = (char *)backup_id;
-        message.file = file;
-        message.offset = offset;
-        request_check(&request, encode(&request, backup_id, &message.base));
-        request_pin_endpoint(&request, endpoint);
+        prepare_read(&request, endpoint, backup_id,
+                     &(hf_backup_range){.file = file, .offset = offset});
     }
     return request_wait(&request, METHOD_PATH(read_backup), options, out);
+}
+
+int hf_submit_read_backup(hf_client *client, const char *endpoint, const char *backup_id,
+                          const hf_backup_range *range, const hf_call_options *options,
+                          hf_backup_part_callback callback, void *user)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_SUBMITS, &REPLY_PART, REPLY_ARENA_BYTES)) {
+        prepare_read(&request, endpoint, backup_id, range);
+    }
+    return request_submit(&request, METHOD_PATH(read_backup), options,
+                          (struct program_callback){.on_backup_part = callback, .user = user});
 }
 
 static hf_verdict finish(hf_client *client, const char *endpoint, const char *backup_id,

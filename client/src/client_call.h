@@ -46,6 +46,7 @@ struct program_callback {
     hf_stock_callback on_stocks;
     hf_identity_callback on_identity;
     hf_health_callback on_health;
+    hf_backup_part_callback on_backup_part;
     void (*on_order)(void *user, hf_order *order);
     void *user;
 };

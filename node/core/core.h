@@ -67,6 +67,9 @@ struct core_env {
      * a separate connection and do not delay other messages. The owner may limit their rate. */
     void (*send_bulk)(void *context, uint64_t peer_id, const struct peer_message *message);
 
+    /* Returns how many requests for parts the peer accepts at once. 0 means one. */
+    uint32_t (*checkpoint_window)(void *context, uint64_t peer_id);
+
     /* Queues entries for the log writer, like `write_log` of struct replica_env. The owner calls
      * core_log_written when they are durable. Returns false if the queue is full. */
     bool (*write_log)(void *context, uint64_t generation, uint64_t first_index,

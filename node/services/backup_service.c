@@ -11,10 +11,11 @@
  * - UNAVAILABLE if no leader is known or the node is stopping
  * - FAILED_PRECONDITION if another backup is in progress, disk space is low, or the backup no
  *   longer exists
- * - RESOURCE_EXHAUSTED if a part is requested before the previous one was sent
+ * - RESOURCE_EXHAUSTED if LIMIT_CHECKPOINT_WINDOW reads are already in progress
  */
 #include "backup_service.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -85,6 +86,7 @@ static void reply_begun(const struct backup_call *begin)
     response.taken_at = proto_time_to(&taken_at, description->taken_ms);
     response.n_files = list->count;
     response.files = pointers;
+    response.max_reads = LIMIT_CHECKPOINT_WINDOW;
     requests_reply(begin->call, &response.base);
     free((void *)pointers);
     free(files);
@@ -157,86 +159,124 @@ struct backup_part {
     struct backup_wait wait; /* must be first: the callback casts it to this struct */
     struct backup_service *service;
     struct rpc_call *call;
+    bool is_cancelled;
+    bool is_being_read;
+    struct hash128 backup;
+    uint32_t file;
+    uint64_t offset;
+    size_t max_bytes;
 };
 
-static void part_free(struct backup_part *part)
+/* Removes a call that has been answered from the queue. */
+static void remove_part(struct backup_service *service, size_t place)
 {
-    buffer_free(&part->wait.data);
-    free(part);
+    buffer_free(&service->parts[place]->wait.data);
+    free(service->parts[place]);
+    service->part_count--;
+    for (size_t i = place; i < service->part_count; i++) {
+        service->parts[i] = service->parts[i + 1];
+    }
 }
 
-static void send_part(struct backup_part *part)
+/* Starts reading the first part in the queue. Fails the calls before it that cannot be served. */
+static void read_next(struct backup_service *service)
 {
+    while (service->part_count > 0) {
+        struct backup_part *part = service->parts[0];
+        struct error why = {0};
+        if (part->is_cancelled) {
+            rpc_call_fail(part->call, RPC_CANCELLED, "cancelled before the part was read");
+        } else if (backups_read(core_backups(service->requests->core), part->backup, part->file,
+                                part->offset, part->max_bytes, &part->wait, &why)) {
+            part->is_being_read = true;
+            return;
+        } else {
+            refuse(part->call, &why);
+        }
+        remove_part(service, 0);
+    }
+}
+
+static void send_first(struct backup_service *service)
+{
+    const struct backup_part *part = service->parts[0];
     Holdfast__V1__ReadBackupResponse response = HOLDFAST__V1__READ_BACKUP_RESPONSE__INIT;
     response.data = (ProtobufCBinaryData){part->wait.data.len, part->wait.data.data};
-    token_bucket_take(part->service->bucket, uv_hrtime(), part->wait.data.len);
     requests_reply(part->call, &response.base);
-    part_free(part);
-}
-
-static void on_timer(uv_timer_t *timer);
-
-/* Sends the part as soon as the rate limit allows. */
-static void send_when_allowed(struct backup_part *part)
-{
-    struct backup_service *service = part->service;
-    uint64_t wait_ns = token_bucket_wait_ns(part->service->bucket, uv_hrtime());
-    service->waiting = NULL;
-    if (wait_ns == 0) {
-        send_part(part);
-    } else {
-        service->waiting = part;
-        uv_update_time(service->timer.loop);
-        uint64_t wait_ms = wait_ns / 1000000 + 1; /* rounded up */
-        uv_timer_start(&service->timer, on_timer, wait_ms, 0);
-    }
+    remove_part(service, 0);
+    read_next(service);
 }
 
 static void on_timer(uv_timer_t *timer)
 {
-    struct backup_service *service =
-        (struct backup_service *)(void *)((char *)timer - offsetof(struct backup_service, timer));
-    send_when_allowed(service->waiting);
+    send_first(
+        (struct backup_service *)(void *)((char *)timer - offsetof(struct backup_service, timer)));
+}
+
+/* Sends the first part as soon as the rate limit allows. */
+static void send_when_allowed(struct backup_service *service)
+{
+    uint64_t wait_ms =
+        token_bucket_reserve_ms(service->bucket, uv_hrtime(), service->parts[0]->wait.data.len);
+    if (wait_ms == 0) {
+        send_first(service);
+    } else {
+        uv_update_time(service->timer.loop);
+        uv_timer_start(&service->timer, on_timer, wait_ms, 0);
+    }
 }
 
 static void on_part_read(struct backup_wait *wait)
 {
     struct backup_part *part = (struct backup_part *)wait;
+    struct backup_service *service = part->service;
+    assert(part == service->parts[0]);
+    part->is_being_read = false;
     if (!wait->ok) {
-        rpc_call_fail(part->call, RPC_INTERNAL, "backup failed: %s", wait->error.text);
-        part_free(part);
-    } else if (uv_is_closing((uv_handle_t *)&part->service->timer)) {
-        rpc_call_fail(part->call, RPC_UNAVAILABLE, "backup failed: this node is stopping");
-        part_free(part);
+        /* The backup cannot be completed, so each call gets the cause. */
+        while (service->part_count > 0) {
+            size_t last = service->part_count - 1;
+            rpc_call_fail(service->parts[last]->call, RPC_INTERNAL, "backup failed: %s",
+                          wait->error.text);
+            remove_part(service, last);
+        }
+    } else if (uv_is_closing((uv_handle_t *)&service->timer)) {
+        backup_service_abandon(service);
     } else {
-        send_when_allowed(part);
+        send_when_allowed(service);
     }
 }
 
 void backup_service_read(void *context, struct rpc_call *call, struct bytes message)
 {
     struct backup_service *service = context;
-    struct backups *backups = core_backups(service->requests->core);
-    struct error why = {0};
     const Holdfast__V1__ReadBackupRequest *request = requests_decode(
         service->requests, call, &holdfast__v1__read_backup_request__descriptor, message);
     if (request == NULL) {
         return;
     }
-    if (service->waiting != NULL) {
+    if (service->part_count == LIMIT_CHECKPOINT_WINDOW) {
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
-                      "another part of the backup is already being sent");
+                      "%d parts of the backup are already being sent; retry after one of them",
+                      LIMIT_CHECKPOINT_WINDOW);
         return;
     }
-    struct backup_part *part = memory_zalloc(sizeof *part);
-    part->wait.ended = on_part_read;
-    part->service = service;
-    part->call = call;
-    if (!backups_read(backups, parse_backup_id(request->backup_id), request->file, request->offset,
-                      LIMIT_CHECKPOINT_PART_BYTES, &part->wait, &why)) {
-        refuse(call, &why);
-        part_free(part);
+    bool is_smaller = request->max_bytes > 0 && request->max_bytes < LIMIT_CHECKPOINT_PART_BYTES;
+    struct backup_part *part = memory_alloc(sizeof *part);
+    *part = (struct backup_part){
+        .wait.ended = on_part_read,
+        .service = service,
+        .call = call,
+        .backup = parse_backup_id(request->backup_id),
+        .file = request->file,
+        .offset = request->offset,
+        .max_bytes = is_smaller ? request->max_bytes : LIMIT_CHECKPOINT_PART_BYTES,
+    };
+    requests_flag_on_cancel(call, &part->is_cancelled);
+    service->parts[service->part_count++] = part;
+    if (service->part_count == 1) {
+        read_next(service);
     }
 }
 
@@ -304,10 +344,10 @@ void backup_service_finish(void *context, struct rpc_call *call, struct bytes me
 
 void backup_service_abandon(struct backup_service *service)
 {
-    struct backup_part *waiting = service->waiting;
-    if (waiting != NULL) {
-        rpc_call_fail(waiting->call, RPC_UNAVAILABLE, "backup failed: this node is stopping");
-        part_free(waiting);
-        service->waiting = NULL;
+    while (service->part_count > 0 && !service->parts[service->part_count - 1]->is_being_read) {
+        size_t last = service->part_count - 1;
+        rpc_call_fail(service->parts[last]->call, RPC_UNAVAILABLE,
+                      "backup failed: this node is stopping");
+        remove_part(service, last);
     }
 }

@@ -12,8 +12,11 @@ struct backup_service {
     struct requests *requests;
     struct token_bucket *bucket; /* rate limit, shared with snapshot transfers to peers */
     uv_timer_t timer;
-    struct backup_part *waiting; /* the part that is delayed by the rate limit, or NULL */
-    int64_t finished_ms;         /* Unix time of the last complete backup; 0 if none */
+    /* The ReadBackup calls in progress, oldest first. Only the first one is being read, or is
+     * waiting for the rate limit. */
+    struct backup_part *parts[LIMIT_CHECKPOINT_WINDOW];
+    size_t part_count;
+    int64_t finished_ms; /* Unix time of the last complete backup; 0 if none */
     struct hash128 finished_id;
     int64_t verified_ms; /* finished_ms of the last backup that passed verification */
 };
@@ -21,7 +24,7 @@ struct backup_service {
 void backup_service_begin(void *context, struct rpc_call *call, struct bytes message);
 void backup_service_read(void *context, struct rpc_call *call, struct bytes message);
 void backup_service_finish(void *context, struct rpc_call *call, struct bytes message);
-/* Fails the ReadBackup call that is delayed by the rate limit, if any. The service's owner
+/* Fails the ReadBackup calls in progress, except one whose part is being read. The service's owner
  * initializes and closes the timer. */
 void backup_service_abandon(struct backup_service *service);
 

@@ -221,21 +221,30 @@ void bulk_accept(struct peer *peer, struct connection *connection, const struct 
         connection_close(bulk->incoming);
     }
     bulk->incoming = connection;
+    bulk->last_part = (struct peer_message){};
     bulk->incoming_session = hello->session;
     bulk->incoming_number = hello->connection;
     connection->handler = &accepted_handler;
     connection->owner = peer;
 }
 
-bool bulk_send_part(struct peer *peer, struct frame *part)
+bool bulk_send_part(struct peer *peer, const struct peer_message *part)
 {
-    struct connection *connection = peer->bulk.incoming;
+    struct bulk *bulk = &peer->bulk;
+    struct connection *connection = bulk->incoming;
+    /* On a slow link, a request is repeated while its reply is still queued. */
     if (connection == NULL ||
-        part->total_bytes + connection->queued_bytes > LIMIT_PEER_BULK_BYTES) {
-        frame_free(part);
+        (connection->queued_bytes > 0 && peer_message_is_same_part(part, &bulk->last_part))) {
         return false;
     }
-    return connection_send(connection, part);
+    struct frame *frame = frame_of_message(part);
+    if (frame->total_bytes + connection->queued_bytes > LIMIT_PEER_BULK_BYTES) {
+        frame_free(frame);
+        return false;
+    }
+    bulk->last_part = *part;
+    bulk->last_part.checkpoint_part.data = nullptr;
+    return connection_send(connection, frame);
 }
 
 /* ---- both sides ---- */

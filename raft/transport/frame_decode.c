@@ -101,6 +101,7 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .session = proto->session,
         .connection = proto->connection,
         .purpose = proto->purpose,
+        .checkpoint_window = proto->checkpoint_window,
         .is_outdated = !proto->checks_hosts || !proto->reports_fitness,
         .replaces_predecessor = proto->replaces_predecessor,
         .is_fenced = proto->is_fenced,

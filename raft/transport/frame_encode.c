@@ -84,6 +84,7 @@ static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark 
     proto.connection = hello->connection;
     proto.peer_address = (char *)(uintptr_t)hello->peer_address;
     proto.purpose = hello->purpose;
+    proto.checkpoint_window = hello->checkpoint_window;
     proto.replaces_predecessor = hello->replaces_predecessor;
     proto.is_fenced = hello->is_fenced;
     proto.succeeds_caller = hello->succeeds_caller;

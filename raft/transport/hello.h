@@ -46,6 +46,7 @@ struct hello {
     /* The receiver's own mark, as the sender last saw it. If the receiver's data directory is
      * behind this mark, the directory has been replaced by an older copy. */
     struct peer_mark seen_mark;
+    uint32_t checkpoint_window;    /* checkpoint requests that the sender queues; 0 for only one */
     struct peer_page_key page_key; /* set only in an answer that accepts the connection */
 };
 

@@ -55,6 +55,7 @@ void transport_store_hello(struct peer *peer, const struct hello *hello)
     memcpy(peer->client_address, hello->client_address, sizeof peer->client_address);
     peer->incarnation = hello->incarnation;
     peer->predecessor_id = hello->predecessor_id;
+    peer->checkpoint_window = hello->checkpoint_window;
     /* replaces_predecessor means that this cluster was recovered from another one, whose nodes must
      * stop serving. That is a fact about the whole cluster, so adopt it from any peer. */
     peer->transport->self.replaces_predecessor |= hello->replaces_predecessor;
@@ -164,6 +165,7 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         .is_fenced = config->is_fenced,
         .node_id = config->node_id,
         .incarnation = config->incarnation,
+        .checkpoint_window = LIMIT_CHECKPOINT_WINDOW,
     };
     transport->page_key = config->page_key;
     struct address address;
@@ -257,9 +259,9 @@ void transport_send_bulk(struct transport *transport, uint64_t peer_id,
         transport->statistics.frames_dropped++;
         return;
     }
-    struct frame *frame = frame_of_message(message);
-    bool is_queued = message->type == PEER_CHECKPOINT_ASK ? bulk_send_request(peer, frame)
-                                                          : bulk_send_part(peer, frame);
+    bool is_queued = message->type == PEER_CHECKPOINT_ASK
+                         ? bulk_send_request(peer, frame_of_message(message))
+                         : bulk_send_part(peer, message);
     if (!is_queued) {
         transport->statistics.frames_dropped++;
     }
@@ -309,6 +311,12 @@ uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_
 {
     const struct peer *peer = transport_find_peer(transport, peer_id);
     return peer != NULL ? peer->incarnation : 0;
+}
+
+uint32_t transport_checkpoint_window(const struct transport *transport, uint64_t peer_id)
+{
+    const struct peer *peer = transport_find_peer(transport, peer_id);
+    return peer != nullptr ? peer->checkpoint_window : 0;
 }
 
 struct peer_page_key transport_page_key(const struct transport *transport, uint64_t peer_id)

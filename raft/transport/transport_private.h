@@ -47,6 +47,10 @@ enum bulk_state {
     BULK_CONNECTED,
 };
 
+/* The size of a bulk connection's queue. */
+constexpr size_t LIMIT_PEER_BULK_BYTES =
+    (size_t)LIMIT_CHECKPOINT_WINDOW * LIMIT_CHECKPOINT_PART_BYTES + LIMIT_PEER_HEADER_BYTES;
+
 struct bulk {
     enum bulk_state state;
     uint64_t deadline_ms;
@@ -58,6 +62,7 @@ struct bulk {
     struct connection *incoming;
     uint64_t incoming_session;
     uint64_t incoming_number;
+    struct peer_message last_part; /* the newest one queued on `incoming`, without its data */
 };
 
 /* A host name lookup in progress. It must stay allocated until libuv calls back. */
@@ -111,6 +116,7 @@ struct peer {
     uint64_t incarnation;
     /* The cluster from which the peer's cluster was recovered, or 0. Also from the last hello. */
     uint64_t predecessor_id;
+    uint32_t checkpoint_window;    /* from the peer's last hello */
     struct peer_page_key page_key; /* from the peer's last answer */
 };
 
@@ -247,10 +253,10 @@ void marks_announce(struct peer *peer);
 
 /* bulk.c */
 void bulk_begin(struct peer *peer);
-/* bulk_send_request queues a checkpoint request, and bulk_send_part queues a checkpoint part. Both
- * take ownership of the frame, and return false if it was dropped. */
+/* bulk_send_request queues a checkpoint request, and takes ownership of the frame. bulk_send_part
+ * queues a checkpoint part. Both return false if it was dropped. */
 bool bulk_send_request(struct peer *peer, struct frame *request_frame);
-bool bulk_send_part(struct peer *peer, struct frame *part);
+bool bulk_send_part(struct peer *peer, const struct peer_message *part);
 /* Returns true if the hello's connection is no newer than the last bulk connection that was
  * accepted from the peer. */
 bool bulk_is_older(const struct peer *peer, const struct hello *hello);

@@ -218,6 +218,12 @@ bool checkpoint_receiver_wants(const struct checkpoint_receiver *receiver,
     return true;
 }
 
+bool checkpoint_receiver_has(const struct checkpoint_receiver *receiver, size_t file)
+{
+    assert(file < receiver->list.count);
+    return receiver->is_complete[file];
+}
+
 uint64_t checkpoint_receiver_bytes(const struct checkpoint_receiver *receiver)
 {
     return receiver->bytes;

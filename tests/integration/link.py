@@ -30,6 +30,7 @@ class Link:
         self.bytes_per_second_back = None
         self.delay = 0  # in seconds, toward the target
         self.sent_bytes = 0  # toward the target, including those that are still buffered
+        self.forget_traffic()
         self._forgotten = set()
         self._is_rejecting = False
         self._is_open = threading.Event()
@@ -37,6 +38,10 @@ class Link:
         self._sockets = set()
         self._listener = socket.create_server(_split(self.address))
         _start(self._accept)
+
+    def forget_traffic(self):
+        self.traffic_back = []  # the time and the size of each chunk that was delivered from the target
+        self.max_queued_back = 0  # the most bytes of one connection that waited for bytes_per_second_back
 
     def drop(self):
         """Nothing passes, and nobody is told."""
@@ -89,10 +94,14 @@ class Link:
                 self._is_open.wait()
                 rate = self.bytes_per_second if is_forward else self.bytes_per_second_back
                 due = max(due, earliest) + (len(data) / rate if rate else 0)
+                if rate and not is_forward:
+                    self.max_queued_back = max(self.max_queued_back, (due - earliest) * rate)
                 if (pause := due - time.monotonic()) > 0:
                     time.sleep(pause)
                 if self._forgotten.isdisjoint((source, sink)):
                     sink.sendall(data)
+                    if not is_forward:
+                        self.traffic_back.append((time.monotonic(), len(data)))
             sink.shutdown(socket.SHUT_WR)
         reader.join()
 

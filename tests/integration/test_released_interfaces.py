@@ -124,7 +124,7 @@ MAY_GROW = {
     "hf_membership", "hf_leadership", "hf_upgrade",
     "hf_stock_details", "hf_stock_place", "hf_stock_sum", "hf_stock_sums", "hf_warehouse_list", "hf_adjustment_list", "hf_settings", "hf_user_list",
     "hf_transfer_list", "hf_count_list", "hf_counted_list", "hf_order_list", "hf_event", "hf_backup", "hf_backup_part",
-    "hf_history_sums", "hf_past_stock_list",
+    "hf_history_sums", "hf_past_stock_list", "hf_incremental_backup",
     "hf_v1_command_result", "hf_v1_history_row", "hf_v1_waiting_adjustment", "hf_v1_transfer_on_its_way", "hf_log",
     "hf_v1_get_report_response", "hf_v1_report_row", "hf_v1_reorder_advice", "hf_v1_stock", "hf_v1_order", "hf_v1_warehouse", "hf_v1_grant",
     "hf_v1_order_line", "hf_v1_transfer_progress", "hf_v1_counted_line", "hf_v1_check_stock_response",

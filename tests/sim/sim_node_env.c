@@ -120,6 +120,13 @@ static void send_bulk(void *context, uint64_t peer_id, const struct peer_message
     send_by(context, peer_id, message, true);
 }
 
+/* One node in four announces no window, like the previous release. */
+static uint32_t checkpoint_window(void *context, uint64_t peer_id)
+{
+    const struct sim_node *node = context;
+    return (node->world->seed + peer_id) % 4 == 0 ? 0 : LIMIT_CHECKPOINT_WINDOW;
+}
+
 static bool has_change(struct entry *const *entries, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -472,6 +479,7 @@ const struct core_env node_env = {
     .iteration_us = iteration_us,
     .send = send,
     .send_bulk = send_bulk,
+    .checkpoint_window = checkpoint_window,
     .write_log = write_log,
     .open_state = open_state,
     .run_in_pool = run_in_pool,

@@ -53,6 +53,23 @@ HF_API HF_MUST_CHECK hf_verdict hf_read_backup(hf_client *client, const char *en
                                                const char *backup_id, uint32_t file,
                                                uint64_t offset, const hf_call_options *options,
                                                hf_backup_part **out);
+
+typedef struct hf_backup_range {
+    uint32_t file;
+    uint64_t offset;
+    uint32_t max_bytes; /* 0 for the node's maximum; must be 0 if max_reads is 0 */
+} hf_backup_range;
+
+typedef void (*hf_backup_part_callback)(void *user, hf_backup_part *part);
+
+/* Like hf_read_backup, but asynchronous. Up to hf_incremental_backup.max_reads calls may be in
+ * flight; submit them in order. Returns 0, or a negative verdict, in which case the callback is not
+ * called. */
+HF_API HF_MUST_CHECK int hf_submit_read_backup(hf_client *client, const char *endpoint,
+                                               const char *backup_id, const hf_backup_range *range,
+                                               const hf_call_options *options,
+                                               hf_backup_part_callback callback, void *user);
+
 /* Completes a backup after all files have been read. (*out)->data is the backup's description,
  * which must be stored with the files. */
 HF_API HF_MUST_CHECK hf_verdict hf_finish_backup(hf_client *client, const char *endpoint,
@@ -75,6 +92,7 @@ typedef struct hf_file_identity {
 typedef struct hf_incremental_backup {
     hf_backup backup;
     const hf_file_identity *identities; /* with HF_OK: one for each of backup.files */
+    uint32_t max_reads; /* reads that the node accepts at once; 0 (release 0.9.0) means one */
 } hf_incremental_backup;
 
 typedef struct hf_skipped_file {

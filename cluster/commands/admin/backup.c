@@ -6,7 +6,7 @@
  * downloads that node's backup files in parts into DIR.part, runs holdfastd to verify the copy, and
  * renames it to DIR. DIR therefore exists only if every step succeeded.
  *
- * After a lost connection, a request is retried for up to RETRY_TIMEOUT_MS. If the node stays
+ * After a lost connection, a request is retried for up to BACKUP_RETRY_MS. If the node stays
  * unreachable or its copy is corrupt, the backup starts over with the next node.
  *
  * Exit status:
@@ -18,10 +18,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "backup_check.h"
 #include "backup_directory.h"
+#include "backup_download.h"
 #include "cli/subcommand.h"
 #include "every_node.h"
 #include "output/json.h"
@@ -31,10 +31,6 @@
 
 /* The timeout of a status request. */
 #define STATUS_TIMEOUT_MS 5000
-/* A failed download request is retried for up to RETRY_TIMEOUT_MS, with RETRY_PAUSE_MS between the
- * attempts. */
-#define RETRY_TIMEOUT_MS 15000
-#define RETRY_PAUSE_MS   200
 
 /* The error with which a node failed to provide a backup. */
 struct node_failure {
@@ -52,9 +48,10 @@ struct backup_run {
     struct node_failure node_failures[NODES_MAX]; /* printed only if every node fails */
     size_t failure_count;
     bool has_corrupt_copy;
-    hf_backup *backup; /* the backup on the node that was tried last */
-    uint64_t bytes;    /* total size of the backup's files */
-    uint64_t copied;   /* bytes downloaded so far */
+    hf_incremental_backup *begun; /* the backup on the node that was tried last */
+    const hf_backup *backup;      /* points into `begun` */
+    uint64_t bytes;               /* total size of the backup's files */
+    uint64_t copied;              /* bytes downloaded so far */
     struct backup_summary summary;
 };
 
@@ -80,43 +77,6 @@ static enum copy_result record_node_failure(struct backup_run *run, const struct
     return COPY_NODE_FAILED;
 }
 
-/* Returns true if the failure is transient, so that a retry on the same node may succeed. */
-static bool is_transient(hf_verdict verdict)
-{
-    return verdict == HF_UNREACHABLE || verdict == HF_OVERLOADED || verdict == HF_OUTCOME_UNKNOWN;
-}
-
-/* A download request. It asks for part of `file`, starting at `offset`. If `finishes_backup` is
- * set, it instead finishes the backup and asks for the description file. */
-struct part_request {
-    bool finishes_backup;
-    uint32_t file;
-    uint64_t offset;
-};
-
-/* Sends the request, and retries transient failures for up to RETRY_TIMEOUT_MS. The caller must
- * free `*part`, even after a failure. */
-static hf_verdict fetch_part(struct backup_run *run, const char *endpoint,
-                             const struct part_request *part_request, hf_backup_part **part)
-{
-    const struct timespec pause = {.tv_nsec = RETRY_PAUSE_MS * 1000000L};
-    const hf_call_options options = {.timeout_ms = RETRY_TIMEOUT_MS};
-    uint64_t until_ns = clock_now_ns() + RETRY_TIMEOUT_MS * UINT64_C(1000000);
-    while (true) {
-        hf_client *client = run->cli->client;
-        const char *id = run->backup->backup_id;
-        hf_verdict verdict = part_request->finishes_backup
-                                 ? hf_finish_backup(client, endpoint, id, &options, part)
-                                 : hf_read_backup(client, endpoint, id, part_request->file,
-                                                  part_request->offset, &options, part);
-        if (!is_transient(verdict) || clock_now_ns() > until_ns) {
-            return verdict;
-        }
-        hf_free(*part);
-        nanosleep(&pause, NULL);
-    }
-}
-
 static void show_progress(const struct backup_run *run)
 {
     char copied[READABLE_BYTES];
@@ -126,43 +86,52 @@ static void show_progress(const struct backup_run *run)
 }
 
 static enum copy_result copy_file(struct backup_run *run, const struct node_answer *node,
-                                  uint32_t file)
+                                  struct backup_download *download, const hf_backup_file *file)
 {
-    const hf_backup_file *file_info = &run->backup->files[file];
     struct error error;
-    if (!backup_directory_begin(&run->directory, file_info->name, &error)) {
+    if (!backup_directory_begin(&run->directory, file->name, &error)) {
         return fail_locally(run, &error);
     }
-    for (uint64_t offset = 0; offset < file_info->size;) {
-        const struct part_request part_request = {.file = file, .offset = offset};
-        hf_backup_part *part;
-        hf_verdict verdict = fetch_part(run, node->endpoint, &part_request, &part);
-        enum copy_result outcome = COPY_DONE;
-        if (verdict != HF_OK) {
-            outcome = record_node_failure(run, node, verdict, part->message);
-        } else if (!backup_directory_write(&run->directory, bytes_of(part->data, part->size),
-                                           &error)) {
-            outcome = fail_locally(run, &error);
-        } else {
-            offset += part->size;
-            run->copied += part->size;
-            show_progress(run);
+    for (uint64_t offset = 0; offset < file->size;) {
+        const hf_backup_part *part = backup_download_next(download);
+        if (part->verdict != HF_OK) {
+            return record_node_failure(run, node, part->verdict, part->message);
         }
-        hf_free(part);
-        if (outcome != COPY_DONE) {
-            return outcome;
+        if (!backup_directory_write(&run->directory, bytes_of(part->data, part->size), &error)) {
+            return fail_locally(run, &error);
         }
+        offset += part->size;
+        run->copied += part->size;
+        show_progress(run);
     }
     return backup_directory_end(&run->directory, &error) ? COPY_DONE : fail_locally(run, &error);
 }
 
+static enum copy_result copy_files(struct backup_run *run, const struct node_answer *node)
+{
+    struct backup_download *download = backup_download_open(&(struct backup_source){
+        .client = run->cli->client, .endpoint = node->endpoint, .backup = run->begun});
+    enum copy_result outcome = COPY_DONE;
+    for (size_t i = 0; outcome == COPY_DONE && i < run->backup->file_count; i++) {
+        outcome = copy_file(run, node, download, &run->backup->files[i]);
+    }
+    backup_download_close(download);
+    return outcome;
+}
+
 static enum copy_result copy_description(struct backup_run *run, const struct node_answer *node)
 {
-    const struct part_request part_request = {.finishes_backup = true};
+    const hf_call_options options = {.timeout_ms = BACKUP_RETRY_MS};
     struct error error;
-    hf_backup_part *part;
+    hf_backup_part *part = nullptr;
     enum copy_result outcome = COPY_DONE;
-    hf_verdict verdict = fetch_part(run, node->endpoint, &part_request, &part);
+    hf_verdict verdict;
+    uint64_t until_ns = 0;
+    do {
+        hf_free(part);
+        verdict = hf_finish_backup(run->cli->client, node->endpoint, run->backup->backup_id,
+                                   &options, &part);
+    } while (backup_pause_for_retry(verdict, &until_ns));
     if (verdict != HF_OK) {
         outcome = record_node_failure(run, node, verdict, part->message);
     } else if (!backup_directory_describe(&run->directory, bytes_of(part->data, part->size),
@@ -176,9 +145,10 @@ static enum copy_result copy_description(struct backup_run *run, const struct no
 static enum copy_result copy_from(struct backup_run *run, const struct node_answer *node)
 {
     struct error error;
-    hf_free(run->backup);
-    hf_verdict verdict =
-        CLI_CALL(run->cli, hf_begin_backup(run->cli->client, node->endpoint, NULL, &run->backup));
+    hf_free(run->begun);
+    hf_verdict verdict = CLI_CALL(
+        run->cli, hf_begin_incremental_backup(run->cli->client, node->endpoint, NULL, &run->begun));
+    run->backup = &run->begun->backup;
     if (verdict == HF_CLOSED) {
         cli_fail_call(run->cli, verdict, run->backup->message, NULL);
         return COPY_FAILED;
@@ -194,10 +164,7 @@ static enum copy_result copy_from(struct backup_run *run, const struct node_answ
     for (size_t i = 0; i < run->backup->file_count; i++) {
         run->bytes += run->backup->files[i].size;
     }
-    enum copy_result outcome = COPY_DONE;
-    for (uint32_t i = 0; outcome == COPY_DONE && i < run->backup->file_count; i++) {
-        outcome = copy_file(run, node, i);
-    }
+    enum copy_result outcome = copy_files(run, node);
     if (outcome == COPY_DONE) {
         outcome = copy_description(run, node);
     }
@@ -402,7 +369,7 @@ static void run_backup(struct backup_run *run)
         if (copy_from_any(run) && commit_backup(run)) {
             print_summary(run);
         }
-        hf_free(run->backup);
+        hf_free(run->begun);
         nodes_free(&run->nodes);
         endpoints_free(&endpoints);
     }

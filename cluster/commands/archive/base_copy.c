@@ -13,9 +13,9 @@
 #include <stdlib.h>
 
 #include "base/codec.h"
+#include "commands/admin/backup_download.h"
 
 #define BEGIN_TIMEOUT_MS 60000 /* the node first flushes its state */
-#define READ_TIMEOUT_MS  15000
 #define ATTEMPTS         25
 #define PAUSE_MS         200
 
@@ -27,6 +27,7 @@ struct copy_attempt {
     hf_skipped_file *skipped;
     size_t skipped_count;
     bool has_shared_damage;
+    struct backup_download *download;
     struct buffer pending; /* bytes read from the node but not yet stored as a chunk */
 };
 
@@ -69,31 +70,18 @@ static bool set_base_time(struct copy_attempt *copy_attempt, struct error *error
 
 /* ---- files ---- */
 
-static bool read_part(struct copy_attempt *copy_attempt, uint32_t file, uint64_t offset,
-                      struct error *error)
+static bool read_part(struct copy_attempt *copy_attempt, struct error *error)
 {
-    const hf_call_options options = {.timeout_ms = READ_TIMEOUT_MS};
-    const char *endpoint = copy_attempt->copy->endpoint;
-    for (int attempt = 1;; attempt++) {
-        hf_backup_part *part;
-        if (atomic_load(&copy_attempt->copy->archiver->is_stopping)) {
-            return error_set(error, "the archiver is stopping");
-        }
-        hf_verdict verdict = hf_read_backup(copy_attempt->client, endpoint,
-                                            copy_attempt->node_backup->backup.backup_id, file,
-                                            offset, &options, &part);
-        if (verdict == HF_OK) {
-            buffer_append(&copy_attempt->pending, part->data, part->size);
-            copy_attempt->copy->bytes_read += part->size;
-        } else {
-            node_call_failed(endpoint, verdict, part->message, error);
-        }
-        hf_free(part);
-        bool is_transient = verdict == HF_UNREACHABLE || verdict == HF_OVERLOADED;
-        if (!is_transient || attempt == ATTEMPTS || !pause_briefly(copy_attempt)) {
-            return verdict == HF_OK;
-        }
+    struct base_copy *copy = copy_attempt->copy;
+    const hf_backup_part *part = backup_download_next(copy_attempt->download);
+    if (part->verdict != HF_OK) {
+        return atomic_load(&copy->archiver->is_stopping)
+                   ? error_set(error, "the archiver is stopping")
+                   : node_call_failed(copy->endpoint, part->verdict, part->message, error);
     }
+    buffer_append(&copy_attempt->pending, part->data, part->size);
+    copy->bytes_read += part->size;
+    return true;
 }
 
 /* Uploads a chunk, unless the archive already has an intact copy. A damaged copy is overwritten. */
@@ -126,8 +114,7 @@ static bool copy_file(struct copy_attempt *copy_attempt, uint32_t number, struct
     for (size_t i = 0; i < archive_chunk_count(file->size); i++) {
         size_t size = archive_chunk_size(file->size, i);
         while (pending->len < size) {
-            if (!read_part(copy_attempt, number, (uint64_t)i * ARCHIVE_CHUNK_BYTES + pending->len,
-                           error)) {
+            if (!read_part(copy_attempt, error)) {
                 return false;
             }
         }
@@ -144,16 +131,16 @@ static bool copy_file(struct copy_attempt *copy_attempt, uint32_t number, struct
     return true;
 }
 
-/* Reuses the chunks of an identical file in the previous base backup. Returns false if there is no
+/* Reuses the chunks of an identical file in the previous base backup. Does nothing if there is no
  * such file. Files are matched by their identity, a fingerprint of their contents. An identity of 0
  * means that the file cannot be shared. */
-static bool try_share_file(struct copy_attempt *copy_attempt, uint32_t number)
+static void try_share_file(struct copy_attempt *copy_attempt, uint32_t number)
 {
     const struct base_copy *copy = copy_attempt->copy;
     struct archive_file *file = &copy_attempt->manifest.files[number];
     struct error ignored; /* the file is copied again instead */
     if (hash128_equal(file->identity, (struct hash128){0})) {
-        return false;
+        return;
     }
     for (size_t i = 0; i < copy->previous->file_count; i++) {
         const struct archive_file *earlier = &copy->previous->files[i];
@@ -164,13 +151,13 @@ static bool try_share_file(struct copy_attempt *copy_attempt, uint32_t number)
                    archive_chunk_count(file->size) * sizeof *file->chunks);
             copy_attempt->skipped[copy_attempt->skipped_count++] =
                 (hf_skipped_file){number, file->crc};
-            return true;
+            return;
         }
     }
-    return false;
 }
 
-static bool copy_files(struct copy_attempt *copy_attempt, struct error *error)
+/* Lists the node's files in the manifest, and shares those that the archive already has. */
+static void list_files(struct copy_attempt *copy_attempt)
 {
     const hf_backup *backup = &copy_attempt->node_backup->backup;
     struct archive_manifest *manifest = &copy_attempt->manifest;
@@ -186,18 +173,40 @@ static bool copy_files(struct copy_attempt *copy_attempt, struct error *error)
         file->identity.high = read_u64(&in);
         file->chunks = memory_zalloc((archive_chunk_count(file->size) + 1) * sizeof *file->chunks);
         copy_attempt->copy->base.bytes += file->size;
-        if (!try_share_file(copy_attempt, i) && !copy_file(copy_attempt, i, error)) {
-            return false;
+        try_share_file(copy_attempt, i);
+    }
+}
+
+static bool copy_files(struct copy_attempt *copy_attempt, struct error *error)
+{
+    list_files(copy_attempt);
+    copy_attempt->download = backup_download_open(&(struct backup_source){
+        .client = copy_attempt->client,
+        .endpoint = copy_attempt->copy->endpoint,
+        .backup = copy_attempt->node_backup,
+        .skipped = copy_attempt->skipped,
+        .skipped_count = copy_attempt->skipped_count,
+        .is_stopping = &copy_attempt->copy->archiver->is_stopping,
+    });
+    bool ok = true;
+    size_t shared = 0; /* `skipped` is in the order of the files */
+    for (uint32_t i = 0; ok && i < copy_attempt->manifest.file_count; i++) {
+        if (shared < copy_attempt->skipped_count && copy_attempt->skipped[shared].file == i) {
+            shared++;
+        } else {
+            ok = copy_file(copy_attempt, i, error);
         }
     }
-    return true;
+    backup_download_close(copy_attempt->download);
+    copy_attempt->download = nullptr;
+    return ok;
 }
 
 /* ---- the whole backup ---- */
 
 static bool finish(struct copy_attempt *copy_attempt, struct error *error)
 {
-    const hf_call_options options = {.timeout_ms = READ_TIMEOUT_MS};
+    const hf_call_options options = {.timeout_ms = BACKUP_RETRY_MS};
     const char *endpoint = copy_attempt->copy->endpoint;
     hf_backup_part *part;
     hf_verdict verdict = hf_finish_incremental_backup(

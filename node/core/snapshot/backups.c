@@ -314,10 +314,11 @@ static void read_part_done(struct pool_work *work)
     struct backups *backups = (struct backups *)work;
     struct progress *progress = &backups->progress[backups->file];
     const struct buffer *data = &backups->wait->data;
-    /* Only the next unread part extends the checksum. A repeated part is already included. */
-    if (backups->ok && progress->offset == backups->offset) {
-        progress->sum = crc32c(progress->sum, data->data, data->len);
-        progress->offset += data->len;
+    /* Only unread bytes extend the checksum. A repeated part may be longer than it was before. */
+    uint64_t repeated = progress->offset - backups->offset;
+    if (backups->ok && repeated < data->len) {
+        progress->sum = crc32c(progress->sum, data->data + repeated, data->len - repeated);
+        progress->offset += data->len - repeated;
     }
     end_work(backups, BACKUPS_HELD);
 }

@@ -1,8 +1,8 @@
 /*
  * checkpoint_server.c - answers requests for parts of a checkpoint. See checkpoint_server.h.
  *
- * A request is served if it names the offered checkpoint and a valid range, and no other read is
- * running for that peer. The range is read in the thread pool, and the part is sent with
+ * A request is served if it names the offered checkpoint and a valid range, after the earlier
+ * requests of that peer. The range is read in the thread pool, and the part is sent with
  * core_env.send_bulk. Files are numbered from 1. File 0 is the file list, which is in memory and is
  * sent immediately.
  *
@@ -101,13 +101,13 @@ static void send_list(const struct checkpoint_server *server, uint64_t peer_id,
 static bool update_checksum(struct checkpoint_slot *slot)
 {
     const struct checkpoint_server *server = slot->server;
-    const struct checkpoint_file *file = &server->list.files[slot->file - 1];
-    if (slot->offset == 0) {
-        slot->sum_file = slot->file;
+    const struct checkpoint_file *file = &server->list.files[slot->request.file - 1];
+    if (slot->request.offset == 0) {
+        slot->sum_file = slot->request.file;
         slot->sum_offset = 0;
         slot->sum = 0;
     }
-    if (slot->sum_file != slot->file || slot->sum_offset != slot->offset) {
+    if (slot->sum_file != slot->request.file || slot->sum_offset != slot->request.offset) {
         /* This part does not continue the checksum. Either it was requested twice, or the earlier
          * parts of the file were read through another slot. */
         return true;
@@ -124,13 +124,15 @@ static bool update_checksum(struct checkpoint_slot *slot)
 static void read_part(struct pool_work *work)
 {
     struct checkpoint_slot *slot = (struct checkpoint_slot *)work;
-    if (checkpoint_reader_read(slot->reader, slot->file - 1, slot->offset, slot->max_bytes,
-                               &slot->data, &slot->error)) {
+    if (checkpoint_reader_read(slot->reader, slot->request.file - 1, slot->request.offset,
+                               slot->request.max_bytes, &slot->data, &slot->error)) {
         slot->ok = update_checksum(slot);
     } else {
         slot->error.kind = ERROR_OTHER; /* an I/O error is fatal, as for any read of the state */
     }
 }
+
+static void start_next_read(struct checkpoint_slot *slot);
 
 static void read_part_done(struct pool_work *work)
 {
@@ -145,26 +147,27 @@ static void read_part_done(struct pool_work *work)
         const struct peer_message ask = {
             .type = PEER_CHECKPOINT_ASK,
             .checkpoint_ask = {.checkpoint = server->name,
-                               .file = slot->file,
-                               .offset = slot->offset},
+                               .file = slot->request.file,
+                               .offset = slot->request.offset},
         };
-        send_part(server, slot->peer_id, &ask, server->list.files[slot->file - 1].size,
+        send_part(server, slot->peer_id, &ask, server->list.files[slot->request.file - 1].size,
                   &slot->data);
     } else {
         buffer_free(&slot->data);
     }
+    start_next_read(slot);
     core_work_ended(core);
 }
 
-/* Returns the peer's slot, or else reassigns the least recently used idle slot. Returns NULL if the
- * peer's slot is busy, or if all slots are. */
+/* Returns the peer's slot, or else reassigns the least recently used idle slot. Returns NULL if
+ * other peers keep all slots busy. */
 static struct checkpoint_slot *find_slot(struct checkpoint_server *server, uint64_t peer_id)
 {
     struct checkpoint_slot *oldest = NULL;
     for (size_t i = 0; i < LIMIT_CHECKPOINT_READERS; i++) {
         struct checkpoint_slot *slot = &server->slots[i];
         if (slot->peer_id == peer_id) {
-            return slot->is_busy ? NULL : slot;
+            return slot;
         }
         if (!slot->is_busy && (oldest == NULL || slot->asked_ms < oldest->asked_ms)) {
             oldest = slot;
@@ -180,23 +183,56 @@ static struct checkpoint_slot *find_slot(struct checkpoint_server *server, uint6
     return oldest;
 }
 
-static void start_read(struct checkpoint_server *server, uint64_t peer_id,
-                       const struct peer_message *ask, size_t max_bytes)
+/* Starts the oldest queued request. If that is not possible, drops the queue, so that an idle slot
+ * has none. */
+static void start_next_read(struct checkpoint_slot *slot)
 {
+    struct core *core = slot->server->core;
     struct error ignored;
+    assert(!slot->is_busy);
+    if (slot->queue_count > 0 && core_is_working(core) && !slot->server->is_suspended &&
+        repair_may_offer_state(core)) {
+        slot->request = slot->queue[0];
+        slot->queue_count--;
+        memmove(slot->queue, slot->queue + 1, slot->queue_count * sizeof slot->queue[0]);
+        slot->work = (struct pool_work){read_part, read_part_done};
+        slot->ok = false;
+        slot->error = (struct error){0};
+        buffer_clear(&slot->data);
+        slot->is_busy = core_work_start(core, &slot->work, &ignored);
+    }
+    if (!slot->is_busy) {
+        slot->queue_count = 0;
+    }
+}
+
+static bool is_same_part(const struct checkpoint_request *a, const struct checkpoint_request *b)
+{
+    return a->file == b->file && a->offset == b->offset;
+}
+
+/* Returns true if the request repeats one that is being read or is queued. */
+static bool is_pending(const struct checkpoint_slot *slot, const struct checkpoint_request *request)
+{
+    bool is_found = slot->is_busy && is_same_part(&slot->request, request);
+    for (size_t i = 0; i < slot->queue_count; i++) {
+        is_found |= is_same_part(&slot->queue[i], request);
+    }
+    return is_found;
+}
+
+static void queue_read(struct checkpoint_server *server, uint64_t peer_id,
+                       const struct checkpoint_request *request)
+{
     struct checkpoint_slot *slot = find_slot(server, peer_id);
-    if (slot == NULL) {
+    if (slot == NULL || slot->queue_count == LIMIT_CHECKPOINT_WINDOW || is_pending(slot, request)) {
         return;
     }
-    slot->work = (struct pool_work){read_part, read_part_done};
     slot->asked_ms = server->asked_ms;
-    slot->file = ask->checkpoint_ask.file;
-    slot->offset = ask->checkpoint_ask.offset;
-    slot->max_bytes = max_bytes;
-    slot->ok = false;
-    slot->error = (struct error){0};
-    buffer_clear(&slot->data);
-    slot->is_busy = core_work_start(server->core, &slot->work, &ignored);
+    slot->queue[slot->queue_count++] = *request;
+    if (!slot->is_busy) {
+        start_next_read(slot);
+    }
 }
 
 static void check_files(struct pool_work *work)
@@ -223,6 +259,7 @@ static void check_files_done(struct pool_work *work)
     } else {
         core->env.warn(core->env.context, "snapshot", slot->error.text);
     }
+    start_next_read(slot);
     core_work_ended(core);
 }
 
@@ -234,8 +271,9 @@ static void handle_damage_notice(struct checkpoint_server *server, uint64_t peer
         return;
     }
     struct checkpoint_slot *slot = find_slot(server, peer_id);
-    if (slot != NULL) {
+    if (slot != NULL && !slot->is_busy) {
         struct error ignored; /* if the pool refuses the job, the peer repeats its notice */
+        slot->request = (struct checkpoint_request){};
         slot->work = (struct pool_work){check_files, check_files_done};
         slot->is_busy = core_work_start(server->core, &slot->work, &ignored);
         server->is_checked = slot->is_busy;
@@ -269,6 +307,8 @@ void checkpoint_server_answer(struct checkpoint_server *server, uint64_t peer_id
     if (ask->checkpoint_ask.file == 0) {
         send_list(server, peer_id, ask, max_bytes);
     } else if (is_valid_range(server, ask) && !server->is_suspended) {
-        start_read(server, peer_id, ask, max_bytes);
+        const struct checkpoint_request request = {ask->checkpoint_ask.file,
+                                                   ask->checkpoint_ask.offset, max_bytes};
+        queue_read(server, peer_id, &request);
     }
 }

@@ -5,8 +5,9 @@
  * each file. A peer that requests a name therefore gets exactly that state, or the reply "gone".
  *
  * The server reads one part at a time for each peer, and at most LIMIT_CHECKPOINT_READERS parts at
- * once. It drops further requests, and the peers retry them. The transfer rate is limited
- * elsewhere, behind the callback core_env.send_bulk.
+ * once. It queues up to LIMIT_CHECKPOINT_WINDOW requests of each of those peers. It drops further
+ * requests, and the peers retry them. The transfer rate is limited elsewhere, behind the callback
+ * core_env.send_bulk.
  *
  * A peer reports that the checkpoint is damaged by requesting zero bytes. On this damage notice,
  * the server verifies the files itself, and records only damage that it can confirm.
@@ -28,6 +29,12 @@
 struct core;
 struct checkpoint_server;
 
+struct checkpoint_request {
+    uint32_t file; /* position in the file list, counted from 1 as in the message */
+    uint64_t offset;
+    size_t max_bytes;
+};
+
 /* The read state for one peer that is fetching the checkpoint. */
 struct checkpoint_slot {
     struct pool_work work; /* must be the first member */
@@ -42,11 +49,12 @@ struct checkpoint_slot {
     uint32_t sum_file;
     uint64_t sum_offset;
     uint32_t sum;
+    /* The requests that wait for `work` to finish, oldest first. */
+    struct checkpoint_request queue[LIMIT_CHECKPOINT_WINDOW];
+    size_t queue_count;
     /* True while `work` runs in the pool. The members below hold its arguments and results. */
     bool is_busy;
-    uint32_t file; /* position in the file list, counted from 1 as in the message */
-    uint64_t offset;
-    size_t max_bytes;
+    struct checkpoint_request request;
     struct buffer data;
     bool ok;
     struct error error;

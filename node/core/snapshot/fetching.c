@@ -38,8 +38,9 @@ void fetching_free_transfer(struct fetching *fetching)
     }
     checkpoint_list_free(&fetching->list);
     buffer_free(&fetching->list_bytes);
-    entry_release(fetching->part);
-    fetching->part = NULL;
+    part_window_close(&fetching->window);
+    entry_release(fetching->part.reply);
+    fetching->part.reply = nullptr;
 }
 
 /* Closes a state that was replaced or never used. Errors are ignored, because its data is no longer
@@ -182,7 +183,8 @@ void fetching_drop_staged(struct fetching *fetching)
 
 /* ---- requests ---- */
 
-static void send_request(struct fetching *fetching)
+/* Files are numbered from 1, and 0 is the file list. */
+static void send_request(struct fetching *fetching, uint32_t file, uint64_t offset, uint32_t bytes)
 {
     struct core *core = fetching->core;
     const struct peer_message request = {
@@ -190,24 +192,47 @@ static void send_request(struct fetching *fetching)
         .checkpoint_ask =
             {
                 .checkpoint = fetching->offer.checkpoint,
-                .file = fetching->file,
-                .offset = fetching->offset,
-                .max_bytes = LIMIT_CHECKPOINT_PART_BYTES,
+                .file = file,
+                .offset = offset,
+                .max_bytes = bytes,
             },
     };
     fetching->asked_ms = core_now_ms(core);
     core->env.send_bulk(core->env.context, fetching->offer.peer_id, &request);
 }
 
-/* Requests the part at `offset` of a file. Files are numbered from 1, and 0 is the file list. */
-static void request_part(struct fetching *fetching, enum fetching_phase phase, uint32_t file,
-                         uint64_t offset)
+static void request_list(struct fetching *fetching)
 {
-    fetching->phase = phase;
-    fetching->file = file;
-    fetching->offset = offset;
-    fetching->attempts = 1;
-    send_request(fetching);
+    send_request(fetching, 0, fetching->list_bytes.len, LIMIT_CHECKPOINT_PART_BYTES);
+}
+
+static void fill_window(struct fetching *fetching)
+{
+    const struct window_part *part;
+    while ((part = part_window_add(&fetching->window, core_now_ms(fetching->core))) != nullptr) {
+        send_request(fetching, part->position.file + 1, part->position.offset, part->bytes);
+    }
+}
+
+/* Forgets the requested parts, so that the next request is for the first missing byte. */
+static void restart_window(struct fetching *fetching)
+{
+    struct checkpoint_range range;
+    if (checkpoint_receiver_wants(fetching->receiver, &range)) {
+        part_window_restart(&fetching->window,
+                            (struct part_position){(uint32_t)range.file, range.offset});
+    }
+}
+
+static void repeat_request(struct fetching *fetching)
+{
+    fetching->attempts++;
+    if (fetching->phase == FETCHING_LIST) {
+        request_list(fetching);
+    } else {
+        restart_window(fetching);
+        fill_window(fetching);
+    }
 }
 
 /* Tells the sender that its checkpoint is damaged. The notice has the form of a request for 0 bytes
@@ -241,7 +266,9 @@ static void begin_fetch(struct fetching *fetching)
     fetching->total_bytes = 0;
     free(fetching->path);
     fetching->path = memory_strdup(data_directory_staging_path(fetching->core->directory));
-    request_part(fetching, FETCHING_LIST, 0, 0);
+    fetching->phase = FETCHING_LIST;
+    fetching->attempts = 1;
+    request_list(fetching);
 }
 
 void fetching_offer(struct fetching *fetching, uint64_t peer_id,
@@ -460,39 +487,55 @@ static void check_done(struct pool_work *work)
 
 /* ---- parts ---- */
 
-/* Requests the next missing part, or starts the check if all files are complete. */
+static void write_part(struct pool_work *work)
+{
+    struct fetching *fetching = (struct fetching *)work;
+    const struct entry *data = fetching->part.reply;
+    fetching->taken = checkpoint_receiver_take(fetching->receiver, data->data, &fetching->error);
+    fetching->ok = fetching->taken != CHECKPOINT_FAILED;
+}
+
+static void write_part_done(struct pool_work *work);
+
+/* Writes the next part if it has arrived, and requests more. Starts the check if all files are
+ * complete. No job may be running. */
 static void fetch_next(struct fetching *fetching)
 {
     struct checkpoint_range range;
     fetching->bytes = checkpoint_receiver_bytes(fetching->receiver);
     fetching->total_bytes = fetching->list.bytes;
-    if (checkpoint_receiver_wants(fetching->receiver, &range)) {
-        /* range.file counts from 0, but requests number the files from 1. */
-        request_part(fetching, FETCHING_PARTS, (uint32_t)range.file + 1, range.offset);
-    } else {
+    if (!checkpoint_receiver_wants(fetching->receiver, &range)) {
         /* A new member has no state to lose, so it does not wait for an audit. */
         fetching->needs_audit = fetching->offer.is_repair || core_applied_index(fetching->core) > 0;
         fetching->audit_count += fetching->needs_audit;
         fetching_run_step(fetching, FETCHING_CHECKING, check, check_done);
+        return;
     }
-}
-
-static void write_part(struct pool_work *work)
-{
-    struct fetching *fetching = (struct fetching *)work;
-    fetching->taken =
-        checkpoint_receiver_take(fetching->receiver, fetching->part->data, &fetching->error);
-    fetching->ok = fetching->taken != CHECKPOINT_FAILED;
+    fetching->phase = FETCHING_PARTS;
+    if (part_window_take(&fetching->window, &fetching->part)) {
+        const struct entry *data = fetching->part.reply;
+        assert(fetching->part.position.file == range.file &&
+               fetching->part.position.offset == range.offset);
+        if (data->data.len > range.left) {
+            abort_fetch(fetching, "a file is larger than announced");
+            return;
+        }
+        fetching_run_step(fetching, FETCHING_WRITING, write_part, write_part_done);
+    }
+    fill_window(fetching);
 }
 
 static void write_part_done(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
-    entry_release(fetching->part);
-    fetching->part = NULL;
+    struct entry *data = fetching->part.reply;
+    bool has_requested_size = data->data.len == fetching->part.bytes;
+    entry_release(data);
+    fetching->part.reply = nullptr;
     if (can_continue(fetching)) {
-        if (fetching->taken == CHECKPOINT_WRONG) {
-            fetching->bad_file_count++;
+        fetching->bad_file_count += fetching->taken == CHECKPOINT_WRONG;
+        if (fetching->taken == CHECKPOINT_WRONG || !has_requested_size) {
+            restart_window(fetching);
         }
         if (fetching->bad_file_count > MAX_BAD_FILES) {
             abort_fetch(fetching, fetching->error.text);
@@ -528,6 +571,23 @@ static void open_receiver(struct pool_work *work)
     fetching->ok = fetching->receiver != NULL && measure_missing_space(fetching, &fetching->error);
 }
 
+static void release_reply(void *reply)
+{
+    entry_release(reply);
+}
+
+static void open_window(struct fetching *fetching)
+{
+    const struct core_env *env = &fetching->core->env;
+    const struct checkpoint_list *list = &fetching->list;
+    uint64_t *sizes = memory_alloc(list->count * sizeof *sizes);
+    for (size_t i = 0; i < list->count; i++) {
+        sizes[i] = checkpoint_receiver_has(fetching->receiver, i) ? 0 : list->files[i].size;
+    }
+    part_window_open(&fetching->window, sizes, list->count,
+                     env->checkpoint_window(env->context, fetching->offer.peer_id), release_reply);
+}
+
 static void open_receiver_done(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
@@ -542,6 +602,7 @@ static void open_receiver_done(struct pool_work *work)
                                       fetching->missing_bytes);
             }
         } else {
+            open_window(fetching);
             fetch_next(fetching);
         }
     }
@@ -550,10 +611,16 @@ static void open_receiver_done(struct pool_work *work)
 
 /* ---- replies ---- */
 
+static constexpr char GONE_MESSAGE[] = "the sender no longer has it";
+
 static void receive_list_part(struct fetching *fetching, const struct peer_message *part)
 {
     struct error why;
     struct buffer *bytes = &fetching->list_bytes;
+    if (part->checkpoint_part.data == nullptr) {
+        abort_fetch(fetching, GONE_MESSAGE);
+        return;
+    }
     struct bytes data = part->checkpoint_part.data->data;
     /* `size` is the length of the whole list. This part must not extend the list beyond that
      * length. */
@@ -563,8 +630,9 @@ static void receive_list_part(struct fetching *fetching, const struct peer_messa
         return;
     }
     buffer_append_bytes(bytes, data);
+    fetching->attempts = 1;
     if (bytes->len < part->checkpoint_part.size) {
-        request_part(fetching, FETCHING_LIST, 0, bytes->len);
+        request_list(fetching);
         return;
     }
     if (!hash128_equal(hash128_of(buffer_bytes(bytes)), fetching->offer.checkpoint)) {
@@ -581,31 +649,47 @@ static void receive_list_part(struct fetching *fetching, const struct peer_messa
     }
 }
 
+static void receive_file_part(struct fetching *fetching, const struct peer_message *reply)
+{
+    const struct part_position position = {reply->checkpoint_part.file - 1,
+                                           reply->checkpoint_part.offset};
+    struct window_part *part = part_window_find(&fetching->window, position);
+    if (reply->checkpoint_part.data == nullptr) {
+        /* A running job needs the receiver. In that case, the timeout repeats the request. */
+        if (part != nullptr && fetching->phase == FETCHING_PARTS) {
+            abort_fetch(fetching, GONE_MESSAGE);
+        }
+        return;
+    }
+    /* A duplicate postpones the timeout too, because the expected part may be queued behind it. */
+    fetching->asked_ms = core_now_ms(fetching->core);
+    if (part == nullptr) {
+        return;
+    }
+    fetching->attempts = 1;
+    part_window_measure(&fetching->window, part, fetching->asked_ms);
+    part_window_answer(&fetching->window, part, entry_reference(reply->checkpoint_part.data));
+    if (fetching->phase == FETCHING_PARTS) {
+        fetch_next(fetching);
+    } else {
+        fill_window(fetching);
+    }
+}
+
 void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct peer_message *part)
 {
-    struct checkpoint_range range;
-    bool expects_reply = fetching->phase == FETCHING_LIST || fetching->phase == FETCHING_PARTS;
-    if (!expects_reply || peer_id != fetching->offer.peer_id ||
-        !hash128_equal(part->checkpoint_part.checkpoint, fetching->offer.checkpoint) ||
-        part->checkpoint_part.file != fetching->file ||
-        part->checkpoint_part.offset != fetching->offset) {
-        return; /* a duplicate, or a reply to an abandoned request */
+    if (peer_id != fetching->offer.peer_id ||
+        !hash128_equal(part->checkpoint_part.checkpoint, fetching->offer.checkpoint)) {
+        return; /* a reply to an abandoned request */
     }
-    if (part->checkpoint_part.data == NULL) {
-        abort_fetch(fetching, "the sender no longer has it");
-        return;
-    }
-    if (fetching->phase == FETCHING_LIST) {
+    if (part->checkpoint_part.file > 0) {
+        if (fetching->phase == FETCHING_PARTS || fetching->phase == FETCHING_WRITING) {
+            receive_file_part(fetching, part);
+        }
+    } else if (fetching->phase == FETCHING_LIST &&
+               part->checkpoint_part.offset == fetching->list_bytes.len) {
         receive_list_part(fetching, part);
-        return;
     }
-    if (!checkpoint_receiver_wants(fetching->receiver, &range) ||
-        part->checkpoint_part.data->data.len > range.left) {
-        abort_fetch(fetching, "a file is larger than announced");
-        return;
-    }
-    fetching->part = entry_reference(part->checkpoint_part.data);
-    fetching_run_step(fetching, FETCHING_WRITING, write_part, write_part_done);
 }
 
 /* ---- periodic work ---- */
@@ -657,8 +741,7 @@ void fetching_upkeep(struct fetching *fetching)
         if (has_timed_out && fetching->attempts == LIMIT_CHECKPOINT_ASKS) {
             abort_fetch(fetching, "the sender does not respond");
         } else if (has_timed_out) {
-            fetching->attempts++;
-            send_request(fetching);
+            repeat_request(fetching);
         }
         break;
     case FETCHING_WAITING:

@@ -30,7 +30,8 @@
  * - After a crash, the node has the new state if the manifest names it, and the old state
  *   otherwise.
  *
- * All functions run on the event loop. One fetch runs at a time, with one part in flight.
+ * All functions run on the event loop. One fetch runs at a time. Several of its parts can be in
+ * flight (base/part_window.h), also during `writing`.
  */
 #ifndef NODE_CORE_FETCHING_H
 #define NODE_CORE_FETCHING_H

@@ -6,6 +6,7 @@
 #ifndef NODE_CORE_FETCHING_INTERNAL_H
 #define NODE_CORE_FETCHING_INTERNAL_H
 
+#include "base/part_window.h"
 #include "core/core.h"
 #include "fetching.h"
 #include "storage/checkpoint.h"
@@ -41,12 +42,10 @@ struct fetching {
     uint64_t begun_ms;
     struct fetching_installed installed;
 
-    /* The request that is waiting for a reply. `file` is 0 for the list of files, or else the
-     * file's index plus 1. */
-    uint32_t file;
-    uint64_t offset;
-    uint64_t asked_ms;
-    unsigned attempts;
+    /* The requested parts of the files, whose replies are entries. Open after `opening`. */
+    struct part_window window;
+    uint64_t asked_ms; /* time of the last request or reply */
+    unsigned attempts; /* requests since the last expected reply */
     /* The number of files in this fetch that arrived with a wrong checksum. */
     unsigned bad_file_count;
 
@@ -73,7 +72,7 @@ struct fetching {
     uint64_t audit_count;
     bool has_mismatch; /* the fetched records do not match their digest */
     struct error error;
-    struct entry *part;
+    struct window_part part;
     enum checkpoint_taken taken;
     uint64_t free_bytes;    /* free disk space */
     uint64_t missing_bytes; /* additional disk space needed */

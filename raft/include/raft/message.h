@@ -205,5 +205,7 @@ struct peer_message {
 void peer_message_free(struct peer_message *message);
 /* Returns a copy of the message that holds its own references. */
 struct peer_message peer_message_copy(const struct peer_message *message);
+/* Returns true if both are CheckpointParts for the same offset of the same file and checkpoint. */
+bool peer_message_is_same_part(const struct peer_message *a, const struct peer_message *b);
 
 #endif

@@ -194,7 +194,8 @@ void transport_send(struct transport *transport, uint64_t peer_id,
  * A request (ASK) opens that connection, to the same address as the peer's main connection. The
  * replies (PART) return over the new connection, which is closed after PEER_BULK_IDLE_MS without a
  * request. While the connection is being opened, only the newest request is kept. A part is dropped
- * if the queue would exceed LIMIT_PEER_BULK_BYTES. The requesting node must retry in both cases.
+ * if the queue already holds a window of parts. The requesting node must retry in both cases. A
+ * repetition of the newest part in the queue is dropped too.
  */
 void transport_send_bulk(struct transport *transport, uint64_t peer_id,
                          const struct peer_message *message);
@@ -214,6 +215,8 @@ bool transport_has_incoming_from_host(const struct transport *transport, const c
 const char *transport_client_address(const struct transport *transport, uint64_t peer_id);
 /* Returns the incarnation from the peer's last hello, or 0 if none has been received. */
 uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_id);
+/* Returns how many checkpoint requests the peer queues, or 0 if it has announced no number. */
+uint32_t transport_checkpoint_window(const struct transport *transport, uint64_t peer_id);
 /* Returns the key from the peer's last answer. It is not set if there was none. */
 struct peer_page_key transport_page_key(const struct transport *transport, uint64_t peer_id);
 /* Returns the id of the predecessor cluster, or 0 if none is known. If no predecessor is

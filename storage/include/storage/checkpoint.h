@@ -94,6 +94,8 @@ struct checkpoint_range {
 };
 bool checkpoint_receiver_wants(const struct checkpoint_receiver *receiver,
                                struct checkpoint_range *range);
+/* Returns true if the file with this index in the list is complete. */
+bool checkpoint_receiver_has(const struct checkpoint_receiver *receiver, size_t file);
 /* Returns the number of bytes received so far, over all files. */
 uint64_t checkpoint_receiver_bytes(const struct checkpoint_receiver *receiver);
 

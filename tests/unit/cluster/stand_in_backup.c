@@ -24,8 +24,8 @@ static bool is_told(const char *endpoint, char mark)
     return told != NULL && strstr(told, word) != NULL;
 }
 
-hf_verdict hf_begin_backup(hf_client *client, const char *endpoint, const hf_call_options *options,
-                           hf_backup **out)
+hf_verdict hf_begin_incremental_backup(hf_client *client, const char *endpoint,
+                                       const hf_call_options *options, hf_incremental_backup **out)
 {
     static hf_backup_file files[] = {{"a.sst", TABLE_BYTES}, {"CURRENT", 3}};
     (void)client;
@@ -33,16 +33,16 @@ hf_verdict hf_begin_backup(hf_client *client, const char *endpoint, const hf_cal
     bool refuses = is_told(endpoint, ' ');
     files[0].name = is_told(endpoint, '/') ? "../../a.sst" : "a.sst";
     *out = memory_zalloc(sizeof **out);
-    **out = (hf_backup){.verdict = refuses ? HF_REFUSED : HF_OK,
-                        .message = refuses ? "its disk is nearly full" : "done",
-                        .backup_id = "b1",
-                        .node_id = strtoull(strrchr(endpoint, ':') + 1, NULL, 10) % 100,
-                        .cluster_id = "00000000000000c1",
-                        .log_index = 4711,
-                        .taken_at_ms = 1790000000123,
-                        .file_count = 2,
-                        .files = files};
-    return (*out)->verdict;
+    (*out)->backup = (hf_backup){.verdict = refuses ? HF_REFUSED : HF_OK,
+                                 .message = refuses ? "its disk is nearly full" : "done",
+                                 .backup_id = "b1",
+                                 .node_id = strtoull(strrchr(endpoint, ':') + 1, NULL, 10) % 100,
+                                 .cluster_id = "00000000000000c1",
+                                 .log_index = 4711,
+                                 .taken_at_ms = 1790000000123,
+                                 .file_count = 2,
+                                 .files = files};
+    return (*out)->backup.verdict;
 }
 
 static hf_verdict give(hf_backup_part **out, const void *data, size_t size)
@@ -55,14 +55,10 @@ static hf_verdict give(hf_backup_part **out, const void *data, size_t size)
     return (*out)->verdict;
 }
 
-hf_verdict hf_read_backup(hf_client *client, const char *endpoint, const char *backup_id,
-                          uint32_t file, uint64_t offset, const hf_call_options *options,
-                          hf_backup_part **out)
+static hf_verdict read_part(const char *endpoint, uint32_t file, uint64_t offset,
+                            hf_backup_part **out)
 {
     static char table[PART_BYTES];
-    (void)client;
-    (void)backup_id;
-    (void)options;
     if (file == 1) {
         return give(out, strrchr(endpoint, ':') + 1, 3);
     }
@@ -72,6 +68,16 @@ hf_verdict hf_read_backup(hf_client *client, const char *endpoint, const char *b
     memset(table, 'a', sizeof table);
     uint64_t left = TABLE_BYTES - offset;
     return give(out, table, left < PART_BYTES ? (size_t)left : PART_BYTES);
+}
+
+int hf_submit_read_backup(hf_client *, const char *endpoint, const char *,
+                          const hf_backup_range *range, const hf_call_options *,
+                          hf_backup_part_callback callback, void *user)
+{
+    hf_backup_part *part;
+    read_part(endpoint, range->file, range->offset, &part);
+    callback(user, part);
+    return 0;
 }
 
 hf_verdict hf_finish_backup(hf_client *client, const char *endpoint, const char *backup_id,

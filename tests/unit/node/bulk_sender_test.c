@@ -1,4 +1,4 @@
-/* The sender of parts: questions pass, parts wait their turn, one for each node. */
+/* The sender of parts: questions pass, parts wait their turn, a window for each node. */
 #include "cmocka_test.h"
 
 #include <string.h>
@@ -89,7 +89,7 @@ static void test_another_rate_holds_at_once(void **state)
     close_fixture(&fixture);
 }
 
-static void test_one_part_waits_for_each_node(void **state)
+static void test_a_repeated_part_waits_once(void **state)
 {
     (void)state;
     struct fixture fixture;
@@ -101,9 +101,9 @@ static void test_one_part_waits_for_each_node(void **state)
         assert_in_range(at_once, 1, 8);
     }
     for (uint64_t i = 0; i < 50; i++) {
-        give(&fixture, 1, 1000 + i);
-        give(&fixture, 2, 2000 + i);
-        give(&fixture, 3, 3000 + i);
+        give(&fixture, 1, at_once - 1);
+        give(&fixture, 2, 2000);
+        give(&fixture, 3, 3000);
     }
     assert_int_equal(fixture.sender.waiting_count, 3);
     assert_int_equal(fixture.parts[1], at_once - 1);
@@ -111,17 +111,34 @@ static void test_one_part_waits_for_each_node(void **state)
     const struct peer_message question = {.type = PEER_CHECKPOINT_ASK};
     bulk_sender_send(&fixture.sender, 1, &question);
     assert_int_equal(fixture.questions, 1);
-    /* Three parts at 1 MiB a second: three quarters of a second, the newest of each. */
+    /* Three parts at 1 MiB a second: three quarters of a second. */
     while (fixture.sender.waiting_count > 0) {
         uv_run(&fixture.loop, UV_RUN_ONCE);
     }
     uint64_t took_ms = (uv_hrtime() - begin) / 1000000;
     assert_true(took_ms >= 400);
-    assert_int_equal(fixture.last_offset[1], 1049);
-    assert_int_equal(fixture.last_offset[2], 2049);
-    assert_int_equal(fixture.last_offset[3], 3049);
+    assert_int_equal(fixture.last_offset[1], at_once - 1);
+    assert_int_equal(fixture.last_offset[2], 2000);
+    assert_int_equal(fixture.last_offset[3], 3000);
     assert_int_equal(fixture.parts[1] + fixture.parts[2] + fixture.parts[3], at_once + 2);
     assert_false(uv_is_active((uv_handle_t *)&fixture.sender.timer));
+    close_fixture(&fixture);
+}
+
+static void test_the_newest_window_waits_for_each_node(void **)
+{
+    struct fixture fixture;
+    open_fixture(&fixture, MIN_SNAPSHOT_RATE_BYTES);
+    for (uint64_t i = 0; i < 50; i++) {
+        give(&fixture, 1, i);
+        give(&fixture, 2, i);
+    }
+    assert_int_equal(fixture.sender.waiting_count, 2 * LIMIT_CHECKPOINT_WINDOW);
+    for (size_t i = 0; i < fixture.sender.waiting_count; i++) {
+        assert_int_equal(fixture.sender.waiting[i].peer_id, 1 + i % 2);
+        assert_int_equal(fixture.sender.waiting[i].message.checkpoint_part.offset,
+                         50 - LIMIT_CHECKPOINT_WINDOW + i / 2);
+    }
     close_fixture(&fixture);
 }
 
@@ -133,7 +150,7 @@ static void test_what_waits_is_dropped_at_the_end(void **state)
     for (uint64_t i = 0; i < 20; i++) {
         give(&fixture, 1 + i % NODES, i);
     }
-    assert_int_equal(fixture.sender.waiting_count, NODES);
+    assert_true(fixture.sender.waiting_count >= NODES);
     close_fixture(&fixture); /* nothing is sent after it, nothing leaks */
 }
 
@@ -142,7 +159,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_without_a_rate_nothing_waits),
         cmocka_unit_test(test_another_rate_holds_at_once),
-        cmocka_unit_test(test_one_part_waits_for_each_node),
+        cmocka_unit_test(test_a_repeated_part_waits_once),
+        cmocka_unit_test(test_the_newest_window_waits_for_each_node),
         cmocka_unit_test(test_what_waits_is_dropped_at_the_end),
     };
     return cmocka_run_group_tests_name("bulk_sender", tests, NULL, NULL);

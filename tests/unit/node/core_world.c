@@ -57,6 +57,12 @@ static void send_bulk(void *context, uint64_t peer_id, const struct peer_message
     }
 }
 
+static uint32_t checkpoint_window(void *context, uint64_t)
+{
+    const struct world_node *node = context;
+    return node->world->checkpoint_window;
+}
+
 static bool write_log(void *context, uint64_t generation, uint64_t first_index,
                       struct entry *const *entries, size_t count, struct error *error)
 {
@@ -132,6 +138,7 @@ struct world *world_new_with(size_t founder_count, size_t node_count)
     world->node_count = node_count;
     world->founder_count = founder_count;
     world->now_ms = 1000;
+    world->checkpoint_window = LIMIT_CHECKPOINT_WINDOW;
     for (uint64_t id = 1; id <= node_count; id++) {
         struct world_node *node = &world->nodes[id];
         snprintf(world->addresses[id - 1], sizeof world->addresses[id - 1], "n%d:7000", (int)id);
@@ -169,6 +176,7 @@ bool world_start(struct world *world, uint64_t id)
         .iteration_us = iteration_us,
         .send = send,
         .send_bulk = send_bulk,
+        .checkpoint_window = checkpoint_window,
         .write_log = write_log,
         .open_state = open_state,
         .run_in_pool = run_in_pool,

@@ -75,6 +75,7 @@ struct world {
     bool drops_parts;                           /* of checkpoints */
     void (*sees)(struct peer_message *message); /* each that is sent, and may change it */
     size_t part_count;
+    uint32_t checkpoint_window; /* that every node announces */
     uint64_t next_request;
 
     /* NULL: disks and databases in memory. Else a directory of the real ones: nothing crashes

@@ -477,10 +477,10 @@
  * old connection stays silent for about as long as the partition lasted, whereas a new one works
  * immediately. */
 #define PEER_SILENCE_MS 2000
-/* Idle timeout of the connection that transfers a checkpoint, and the size of its queue, which
- * holds two parts. */
-#define PEER_BULK_IDLE_MS     5000
-#define LIMIT_PEER_BULK_BYTES (2 * LIMIT_CHECKPOINT_PART_BYTES + LIMIT_PEER_HEADER_BYTES)
+/* Idle timeout of the connection that transfers a checkpoint, and the maximum number of parts of a
+ * snapshot or backup in flight. Their 4 MiB reach the default rate at a round trip of 60 ms. */
+#define PEER_BULK_IDLE_MS       5000
+#define LIMIT_CHECKPOINT_WINDOW 16
 /* Rate limit for log messages about rejected peer connections, so that an unauthenticated client
  * cannot flood the log. These are the messages per window, the window's length, and the minimum
  * interval between identical messages. */

@@ -152,7 +152,9 @@ static void parts_are_asked_for_in_order_and_again(void **state)
     must_read(world, 1, name, file, 0, 20, &bytes);
     must_read(world, 1, name, file, 20, 15, &bytes);
     assert_memory_equal(bytes.data, bytes.data + 35, 35);
-    bytes.len = 35;
+    /* A repetition that is longer than the original. The final checksum covers each byte once. */
+    bytes.len = 20;
+    must_read(world, 1, name, file, 20, 18, &bytes);
     while (bytes.len < list->files[file].size) {
         must_read(world, 1, name, file, bytes.len, 1000, &bytes);
     }

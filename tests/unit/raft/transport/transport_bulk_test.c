@@ -193,6 +193,29 @@ static void a_node_that_comes_back_serves_again(void **state)
 
 /* ---- bounds ---- */
 
+static void a_window_passes_without_repetitions(void **state)
+{
+    struct fixture *fixture = *state;
+    struct node *a;
+    struct node *b;
+    open_pair(fixture, &a, &b);
+    assert_int_equal(transport_checkpoint_window(b->transport, 1), LIMIT_CHECKPOINT_WINDOW);
+    ask(b, 1, 0);
+    wait_for(fixture, a->received_count == 1);
+    for (uint64_t i = 0; i < LIMIT_CHECKPOINT_WINDOW; i++) {
+        give(a, 2, i);
+        give(a, 2, i);
+    }
+    wait_for(fixture, b->received_count == LIMIT_CHECKPOINT_WINDOW);
+    for (size_t i = 0; i < LIMIT_CHECKPOINT_WINDOW; i++) {
+        assert_true(received_part(b, i, i));
+    }
+    /* A part that has left is sent again. */
+    wait_for(fixture, node_peer(a, 2)->bulk.incoming->queued_bytes == 0);
+    give(a, 2, LIMIT_CHECKPOINT_WINDOW - 1);
+    wait_for(fixture, b->received_count == LIMIT_CHECKPOINT_WINDOW + 1);
+}
+
 static void parts_that_are_not_taken_are_dropped(void **state)
 {
     struct fixture *fixture = *state;
@@ -211,7 +234,7 @@ static void parts_that_are_not_taken_are_dropped(void **state)
     }
     assert_in_range(node_peer(a, 2)->bulk.incoming->queued_bytes, LIMIT_CHECKPOINT_PART_BYTES,
                     LIMIT_PEER_BULK_BYTES);
-    assert_in_range(statistics_of(a).frames_dropped, 62, 63);
+    assert_int_equal(statistics_of(a).frames_dropped, 64 - LIMIT_CHECKPOINT_WINDOW);
     /* What stands there keeps no other message waiting. */
     send_number(a, 2, 5);
     struct frame_content content;
@@ -389,6 +412,7 @@ int main(void)
         together(a_question_to_who_is_away_is_dropped),
         together(a_lost_connection_is_made_again_by_the_next_question),
         together(a_node_that_comes_back_serves_again),
+        together(a_window_passes_without_repetitions),
         together(parts_that_are_not_taken_are_dropped),
         together(a_newer_one_replaces_the_older_and_leaves_the_ordinary),
         together(an_unknown_purpose_is_refused),

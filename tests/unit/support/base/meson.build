@@ -6,6 +6,8 @@ test('text-reader', executable('text_reader_test', 'text_reader_test.c', depende
   suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('amount', executable('amount_test', 'amount_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
   suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+test('part-window', executable('part_window_test', 'part_window_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
+  suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('derived-id', executable('derived_id_test', 'derived_id_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
   suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('listening', executable('listening_test', 'listening_test.c', dependencies: [base_dep, cmocka], link_args: ['-Wl,--wrap=getaddrinfo']),
