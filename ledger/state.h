@@ -18,6 +18,7 @@
 #include "ledger/versions.h"
 #include "numbers.h"
 #include "records/key_cache.h"
+#include "records/level_gap.h"
 #include "records/queues.h"
 #include "records/record_cache.h"
 #include "records/stored_times.h"
@@ -154,6 +155,7 @@ struct ledger {
     } first_before_try;
     struct key_cache disabled_keys; /* the keys of disabled warehouses */
     struct key_cache pending_keys;  /* the keys of pending adjustments */
+    struct level_gap level_gap;
     /* The import record that was read last. It is cached because every command of an import needs
      * it. */
     struct {

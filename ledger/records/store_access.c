@@ -111,6 +111,8 @@ static inline void put_record(struct ledger *ledger, enum ledger_kind kind, stru
         key_cache_update(cache, key, true);
     } else if (first_queue_of(kind) != QUEUE_NONE) {
         queues_note_put(&ledger->queues, kind, key);
+    } else if (kind == LEDGER_KIND_STOCK) {
+        level_gap_note_put(&ledger->level_gap, key);
     }
     ledger->store.ops->put(ledger->store.store, kind, key, value, &ledger->error);
 }

@@ -8,6 +8,7 @@ struct active_search {
     struct bytes sku;
     uint32_t examined;
     bool found;
+    bool has_first; /* the scan has visited a record */
 };
 
 static bool find_active_level(void *context, struct bytes key, struct bytes value)
@@ -19,6 +20,10 @@ static bool find_active_level(void *context, struct bytes key, struct bytes valu
         ledger_inconsistent(search->ledger, "the key of a stock level is invalid");
         return false;
     }
+    if (!search->has_first) {
+        search->has_first = true;
+        level_gap_learn(&search->ledger->level_gap, search->sku, level);
+    }
     if (!bytes_equal(level.sku, search->sku) ||
         !stock_record_decode(value, &stock, &search->ledger->error)) {
         return false;
@@ -28,13 +33,35 @@ static bool find_active_level(void *context, struct bytes key, struct bytes valu
     return !search->found;
 }
 
+static bool is_active(struct ledger *ledger, struct stock_key level)
+{
+    struct ledger_key key;
+    struct bytes value;
+    struct stock_record stock;
+    return ledger_get(ledger, ledger_key_stock(&key, level), &value) &&
+           stock_record_decode(value, &stock, &ledger->error) && !stock.retired;
+}
+
+/* Most searches need no scan, because the SKU is new or its first stock level is active. */
 static struct active_search search_levels(struct ledger *ledger, struct bytes sku)
 {
     struct active_search search = {.ledger = ledger, .sku = sku};
+    const struct stock_key lowest = {sku, level_gap_lowest(&ledger->level_gap, sku)};
+    if (lowest.warehouse == 0) {
+        return search;
+    }
+    if (is_active(ledger, lowest)) {
+        search.examined = 1;
+        search.found = true;
+        return search;
+    }
     struct ledger_key first;
-    ledger_key_stock(&first, (struct stock_key){sku, 1});
+    ledger_key_stock(&first, lowest);
     ledger_scan(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&first), bytes_of(nullptr, 0),
                 find_active_level, &search);
+    if (!search.has_first && !ledger_failed(ledger)) {
+        level_gap_learn(&ledger->level_gap, sku, (struct stock_key){});
+    }
     return search;
 }
 
