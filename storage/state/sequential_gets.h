@@ -3,7 +3,8 @@
  * order.
  *
  * Such lookups are common. An import of a sorted stock list looks up each stock level and its
- * import records. A report looks up the item record and the lots of each SKU.
+ * import records. A report looks up the item record and the lots of each SKU, and a count looks up
+ * each of its lines. The change feed looks up an import's history rows in the same order.
  *
  * An ordinary get is slow, because it searches every file whose key range includes the key, even if
  * the record does not exist. After a run of ascending keys, this module therefore reads the next

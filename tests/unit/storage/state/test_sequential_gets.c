@@ -3,7 +3,7 @@
 
 #include <rocksdb/c.h>
 
-enum { KEYS = 6000, SERIES = 4 };
+enum { KEYS = 6000, SERIES = 5 };
 
 /* An import's tag has eight bytes. */
 static const struct {
@@ -12,7 +12,8 @@ static const struct {
 } series[SERIES] = {{LEDGER_KIND_STOCK, ""},
                     {LEDGER_KIND_ITEM, ""},
                     {LEDGER_KIND_IMPORT, "import-1"},
-                    {LEDGER_KIND_IMPORT, "import-2"}};
+                    {LEDGER_KIND_IMPORT, "import-2"},
+                    {LEDGER_KIND_HISTORY, ""}};
 
 static const char *key_of(int which, int number)
 {
@@ -183,6 +184,46 @@ static void test_the_lots_of_ascending_skus_need_few_gets_in_a_view(void **state
     must_close(db);
 }
 
+static struct bytes count_line_key(char key[32], char count, int number)
+{
+    memset(key, 0, 13);
+    key[12] = count;
+    return bytes_of(key, 13 + (size_t)snprintf(key + 13, 32 - 13, "sku-%05d", number));
+}
+
+/* The lines of an earlier count and the count's own record put the lines within a file's range. */
+static void test_the_lines_of_a_new_count_need_few_gets_in_any_order(void **)
+{
+    char key[32];
+    struct bytes value;
+    struct state_db *db = must_open();
+    struct ledger_store store = state_db_store(db);
+    put(store, LEDGER_KIND_COUNT, "new", "record");
+    for (int i = 0; i < KEYS; i++) {
+        assert_true(store.ops->put(store.store, LEDGER_KIND_COUNT, count_line_key(key, 1, i),
+                                   BYTES_LITERAL("line"), &error));
+    }
+    db = reopen(db);
+    store = state_db_store(db);
+    rocksdb_perfcontext_t *counters = rocksdb_perfcontext_create();
+    rocksdb_set_perf_level(rocksdb_enable_count);
+    rocksdb_perfcontext_reset(counters);
+    for (int i = 0; i < KEYS; i++) {
+        assert_int_equal(store.ops->get(store.store, LEDGER_KIND_COUNT,
+                                        count_line_key(key, 2, i * 3709 % KEYS), &value, &error),
+                         STORE_ABSENT);
+    }
+    assert_in_range(rocksdb_perfcontext_metric(counters, rocksdb_block_cache_hit_count), 1,
+                    KEYS / 4);
+    rocksdb_perfcontext_destroy(counters);
+    for (int i = 0; i < KEYS; i++) {
+        assert_int_equal(store.ops->get(store.store, LEDGER_KIND_COUNT,
+                                        count_line_key(key, 1, i * 3709 % KEYS), &value, &error),
+                         STORE_FOUND);
+    }
+    must_close(db);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -191,6 +232,7 @@ int main(void)
         ON_DISK(test_records_after_many_tombstones_are_found),
         ON_DISK(test_a_sorted_prefetch_needs_no_threads),
         ON_DISK(test_the_lots_of_ascending_skus_need_few_gets_in_a_view),
+        ON_DISK(test_the_lines_of_a_new_count_need_few_gets_in_any_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
