@@ -99,6 +99,23 @@ class SelectedReads(AccessCase):
         rows = self.root("ListLotStock", lot="L", keys=keys[-3:]).rows
         self.assertEqual([(row.sku, row.warehouse) for row in rows], chosen[:2])
 
+    def test_lots_by_key(self):
+        keys = [{"sku": sku, "lot": f"L{number}"} for number in range(500, 0, -1) for sku in ("mine", "other")]
+        commands = [{"put_lot": {**key, "request_id": new_id()}} for key in keys]
+        self.root("Execute", commands=commands, atomic=False)
+        name = new_id()
+        self.set_user(name, {"role": "READ", "sku_prefix": "mine"})
+        stubs = Stubs(self.cluster.leader().client_address, token=self.add_token(name))
+        self.addCleanup(stubs.close)
+        for user, wanted, expected in (
+            (self.root, keys, keys),
+            (self.root, [{"sku": "mine", "lot": "L"}, keys[0]], keys[:1]),
+            (User(stubs), keys, keys[::2]),
+        ):
+            reply = user("ListLots", keys=wanted)
+            self.assertEqual([{"sku": lot.sku, "lot": lot.lot} for lot in reply.lots], expected)
+            self.assertFalse(reply.next_page_token)
+
     def test_invalid_requests(self):
         keys = [{"sku": "a"}]
         for method, fields in (
@@ -110,6 +127,9 @@ class SelectedReads(AccessCase):
             ("ListHistory", {"all_skus": True, "keys": keys}),
             ("ListHistory", {"all_skus": True, "by_stock_level": True, "keys": keys * 1001}),
             ("ListLotStock", {"keys": [{"sku": ""}]}),
+            ("ListLots", {"keys": keys}),
+            ("ListLots", {"keys": [{"sku": "a", "lot": "L"}] * 1001}),
+            ("ListLots", {"keys": [{"sku": "a", "lot": "L"}], "sku": "a"}),
         ):
             with self.subTest(method=method), self.assertRaises(grpc.RpcError) as refusal:
                 self.root(method, **fields)
