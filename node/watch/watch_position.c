@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/json_text.h"
 #include "query/page_token.h"
 
 #define CLUSTER_DIGITS 16
@@ -73,9 +74,18 @@ bool watch_position_read(const char *text, struct watch_position *position, stru
 
 void watch_position_write(struct buffer *out, const struct watch_position *position)
 {
-    buffer_printf(out, "%016" PRIx64 ".%" PRIu64 ".%" PRIu32 "%s%s%s", position->cluster_id,
-                  position->next.index, position->next.sub, position->change_sent ? "+" : "",
-                  position->expiring[0] != '\0' ? "." : "", position->expiring);
+    char *id = (char *)buffer_reserve(out, 16);
+    for (int i = 0; i < 16; i++) { /* every event has a position, and printf is slow */
+        id[i] = "0123456789abcdef"[position->cluster_id >> (60 - 4 * i) & 15];
+    }
+    out->len += 16;
+    buffer_append(out, ".", 1);
+    json_append_uint(out, position->next.index);
+    buffer_append(out, ".", 1);
+    json_append_uint(out, position->next.sub);
+    buffer_append(out, "+", position->change_sent);
+    buffer_append(out, ".", position->expiring[0] != '\0');
+    buffer_append_bytes(out, bytes_of_string(position->expiring));
     /* Terminate the string, but do not count the NUL. */
     buffer_append(out, "", 1);
     out->len--;

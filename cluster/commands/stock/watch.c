@@ -8,6 +8,7 @@
  */
 #include <signal.h>
 #include <stdio.h>
+#include <stdio_ext.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -23,6 +24,10 @@
 #define POLL_MS 200
 /* The highest operation number that is searched for a name. */
 #define LAST_OP 63
+/* Lines are collected for this long after a write, so that a backlog needs few system calls. */
+constexpr uint32_t WRITE_INTERVAL_MS = 2;
+/* A write has only whole lines. With this many bytes and a line, it is still atomic on a pipe. */
+constexpr size_t WRITE_BYTES = 3072;
 
 struct watch_run {
     struct cli *cli;
@@ -34,6 +39,7 @@ struct watch_run {
     int64_t shown;
     bool is_served;           /* true while a node serves the feed */
     uint64_t outage_start_ns; /* when the outage began, while is_served is false */
+    uint64_t written_ns;
     bool reported_outage;
     bool may_reload_token; /* true if the feed was served since the last denial */
     char *position;        /* the position of the last event; "" before the first */
@@ -114,7 +120,6 @@ static void show(struct watch_run *run, const hf_event *event)
         if (is_event || position_changed) {
             PRINT_JSON(render_watch_event,
                        is_event ? message : &(hf_v1_watch_event){.position = event->position});
-            stdout_flush();
         }
     } else if (is_event) {
         if (event->change != NULL) {
@@ -125,7 +130,17 @@ static void show(struct watch_run *run, const hf_event *event)
             tabulate_warehouse_change(&run->table, message);
         }
         table_flush(&run->table);
+    }
+}
+
+static void write_if_due(struct watch_run *run)
+{
+    size_t pending = __fpending(stdout);
+    uint64_t now_ns = clock_now_ns();
+    if (pending >= WRITE_BYTES ||
+        (pending > 0 && now_ns - run->written_ns >= WRITE_INTERVAL_MS * UINT64_C(1000000))) {
         stdout_flush();
+        run->written_ns = now_ns;
     }
 }
 
@@ -172,12 +187,17 @@ static bool poll_event(struct watch_run *run)
 {
     hf_event *event;
     bool keep_going = true;
-    hf_verdict verdict = hf_watch_next(run->watch, POLL_MS, &event);
+    uint32_t timeout_ms = __fpending(stdout) > 0 ? WRITE_INTERVAL_MS : POLL_MS;
+    hf_verdict verdict = hf_watch_next(run->watch, timeout_ms, &event);
+    if (verdict != HF_OK) {
+        stdout_flush();
+    }
     if (verdict == HF_OK) {
         run->is_served = true;
         run->reported_outage = false;
         run->may_reload_token = true;
         show(run, event);
+        write_if_due(run);
     } else if (verdict == HF_DENIED && run->may_reload_token) {
         keep_going = resume_with_current_token(run);
     } else if (verdict == HF_UNREACHABLE) {
@@ -200,6 +220,8 @@ static void follow(struct watch_run *run)
     if (!open_watch(run, &run->options)) {
         return;
     }
+    static char buffer[1 << 16];
+    setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
     sigaction(SIGINT, &stop_action, NULL);
     sigaction(SIGTERM, &stop_action, NULL);
     run->position = memory_strdup("");
