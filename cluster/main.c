@@ -3,6 +3,7 @@
  * arguments. If no subcommand matches, it prints the help or an error.
  */
 #include <locale.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 
@@ -172,5 +173,8 @@ int main(int argc, char **argv)
         return run_without_subcommand(argc - options, argv + options);
     }
     leading_options_move(argv, options, words);
+    /* Each page of a list frees a few megabytes, which the next page needs again. */
+    (void)mallopt(M_MMAP_THRESHOLD, 4 << 20);
+    (void)mallopt(M_TRIM_THRESHOLD, 16 << 20);
     return (int)subcommand_run(entry, argc - words, argv + words, NULL);
 }

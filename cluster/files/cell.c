@@ -25,7 +25,9 @@ bool cell_is_name(struct bytes cell, const char *name)
         if (is_filler(cell.data[i])) {
             continue;
         }
-        name += strspn(name, "_- ");
+        while (*name == '_' || *name == '-' || *name == ' ') {
+            name++;
+        }
         if (*name == '\0' || tolower(cell.data[i]) != tolower((unsigned char)*name)) {
             return false;
         }
@@ -496,8 +498,10 @@ bool cell_is_total_label(struct bytes cell)
             cell.len -= len;
         }
     }
+    /* An import tests every SKU, so the first letter rules out most labels. */
+    int first = cell.len > 0 && !is_filler(cell.data[0]) ? tolower(cell.data[0]) : 0;
     for (size_t i = 0; i < sizeof labels / sizeof *labels; i++) {
-        if (cell_is_name(cell, labels[i])) {
+        if ((first == 0 || first == (unsigned char)labels[i][0]) && cell_is_name(cell, labels[i])) {
             return true;
         }
     }

@@ -259,6 +259,10 @@ static void translate_chinese(const char *text, char plain[PLAIN_BYTES])
     const char *suffix = "";
     size_t len = 0;
     while (*text != '\0') {
+        if ((unsigned char)*text < 0x80) {
+            plain[len++] = *text++;
+            continue;
+        }
         const struct word *word = words;
         while (word->chinese != NULL && strncmp(text, word->chinese, strlen(word->chinese)) != 0) {
             word++;

@@ -212,8 +212,17 @@ static size_t trailing_space_len(struct bytes text)
     return leading_space_len(last) == len ? len : 0;
 }
 
+static bool is_visible_ascii(uint8_t byte)
+{
+    return byte > ' ' && byte < 0x7f;
+}
+
 struct bytes bytes_trim(struct bytes text)
 {
+    if (text.len > 0 && is_visible_ascii(text.data[0]) &&
+        is_visible_ascii(text.data[text.len - 1])) {
+        return text;
+    }
     for (size_t len = leading_space_len(text); len > 0; len = leading_space_len(text)) {
         text = bytes_of(text.data + len, text.len - len);
     }
