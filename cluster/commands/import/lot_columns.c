@@ -285,8 +285,8 @@ bool lot_columns_has_passed(struct bytes cell, int64_t now_ms)
     return is_past;
 }
 
-static bool read_date(const struct table_file *file, size_t column, struct expiry_date *date,
-                      struct error *error)
+static bool read_date(const struct table_file *file, size_t column, struct expiry_dates *parsed,
+                      struct expiry_date *date, struct error *error)
 {
     char text[CELL_BYTES];
     struct error why;
@@ -297,7 +297,7 @@ static bool read_date(const struct table_file *file, size_t column, struct expir
     }
     /* ERP systems write the last possible date for goods that do not expire. */
     if (text[0] == '\0' || strcmp(text, "9999-12-31") == 0 || strcmp(text, "31.12.9999") == 0 ||
-        expiry_date_parse(bytes_of_string(text), date, &why)) {
+        expiry_dates_parse(parsed, bytes_of_string(text), date, &why)) {
         return true;
     }
     if (why.kind != ERROR_PRECONDITION) {
@@ -400,12 +400,12 @@ bool lot_id_read(const struct table_file *file, size_t column, struct bytes *lot
 }
 
 bool lot_cells_read(const struct lot_columns *columns, const struct table_file *file,
-                    struct lot_cells *cells, struct error *error)
+                    struct expiry_dates *parsed, struct lot_cells *cells, struct error *error)
 {
     size_t first = columns->first;
     *cells = (struct lot_cells){.marked = 0};
     if (!lot_id_read(file, first, &cells->lot, error) ||
-        !read_date(file, first + LOT_COLUMN_EXPIRES, &cells->date, error) ||
+        !read_date(file, first + LOT_COLUMN_EXPIRES, parsed, &cells->date, error) ||
         !read_expiry_time(file, first, &cells->date, error) ||
         !read_recalled(file, first + LOT_COLUMN_RECALLED, &cells->is_recalled, error) ||
         !read_policy(file, first, &cells->policy, error)) {

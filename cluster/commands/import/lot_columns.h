@@ -95,6 +95,7 @@ bool lot_columns_has_passed(struct bytes cell, int64_t now_ms);
 [[nodiscard]] bool lot_id_read(const struct table_file *file, size_t column, struct bytes *lot,
                                struct error *error);
 [[nodiscard]] bool lot_cells_read(const struct lot_columns *columns, const struct table_file *file,
-                                  struct lot_cells *cells, struct error *error);
+                                  struct expiry_dates *parsed, struct lot_cells *cells,
+                                  struct error *error);
 
 #endif

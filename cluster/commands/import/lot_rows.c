@@ -136,7 +136,7 @@ bool lot_rows_take_record(struct lot_rows *rows, const struct table_file *file, 
                           struct error *error)
 {
     struct lot_cells cells;
-    if (!lot_cells_read(&rows->columns, file, &cells, error)) {
+    if (!lot_cells_read(&rows->columns, file, &rows->dates, &cells, error)) {
         return false;
     }
     row->hash = hash_of_cells(&cells);
@@ -154,7 +154,7 @@ static bool read_cells(struct lot_rows *rows, const struct table_file *file,
     bool has_deferred = rows->deferred.text[0] != '\0';
     if (may_be_totals(rows) && table_file_lacks_id(file, rows->columns.first)) {
         struct error why = {0};
-        if (has_deferred || !lot_cells_read(&rows->columns, file, cells, &why)) {
+        if (has_deferred || !lot_cells_read(&rows->columns, file, &rows->dates, cells, &why)) {
             rows->deferred = has_deferred ? rows->deferred : why;
             *cells = (struct lot_cells){.marked = 0};
         }
@@ -165,7 +165,7 @@ static bool read_cells(struct lot_rows *rows, const struct table_file *file,
         rows->deferred = (struct error){0};
         return false;
     }
-    return lot_cells_read(&rows->columns, file, cells, error);
+    return lot_cells_read(&rows->columns, file, &rows->dates, cells, error);
 }
 
 void lot_rows_end(struct lot_rows *rows)
@@ -371,6 +371,7 @@ void lot_rows_free(struct lot_rows *rows)
     id_table_free(&rows->incomplete);
     buffer_free(&rows->incomplete_lines);
     id_table_free(&rows->recalled_skus);
+    expiry_dates_free(&rows->dates);
     id_table_free(&rows->skus);
     id_table_free(&rows->ids);
     buffer_free(&rows->lots);

@@ -60,6 +60,7 @@ struct lot_rows {
     struct id_table ids;
     struct buffer lots;
     struct buffer shares;
+    struct expiry_dates dates;
     struct error deferred; /* about a row before the first lot; it counts only if a lot follows */
 };
 

@@ -11,6 +11,8 @@
 #define FIRST_YEAR     1970
 #define LAST_YEAR      9998
 
+constexpr uint32_t MAX_PARSED_DATES = 10000;
+
 static bool refuse(struct error *error)
 {
     return error_set(error, "is not a valid date; use a format such as 2027-03-31");
@@ -125,4 +127,31 @@ bool expiry_date_parse(struct bytes text, struct expiry_date *date, struct error
     }
     date->ends_at_ms = last_ms + 1;
     return true;
+}
+
+bool expiry_dates_parse(struct expiry_dates *parsed, struct bytes text, struct expiry_date *date,
+                        struct error *error)
+{
+    if (text.len == 0 || text.len > MAX_TEXT_BYTES) {
+        return refuse(error);
+    }
+    uint8_t key[1 + MAX_TEXT_BYTES] = {(uint8_t)cell_time_date_order()};
+    uint32_t number;
+    memcpy(key + 1, text.data, text.len);
+    if (id_table_find(&parsed->texts, bytes_of(key, 1 + text.len), &number)) {
+        memcpy(date, parsed->dates.data + number * sizeof *date, sizeof *date);
+        return true;
+    }
+    bool is_valid = expiry_date_parse(text, date, error);
+    if (is_valid && parsed->texts.count < MAX_PARSED_DATES) {
+        id_table_add(&parsed->texts, bytes_of(key, 1 + text.len));
+        buffer_append(&parsed->dates, date, sizeof *date);
+    }
+    return is_valid;
+}
+
+void expiry_dates_free(struct expiry_dates *parsed)
+{
+    id_table_free(&parsed->texts);
+    buffer_free(&parsed->dates);
 }

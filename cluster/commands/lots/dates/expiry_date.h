@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/error.h"
+#include "base/id_table.h"
 
 #define EXPIRY_DATE_BYTES sizeof "YYYY-MM-DD"
 
@@ -25,6 +26,18 @@ struct expiry_date {
  * it. */
 [[nodiscard]] bool expiry_date_parse(struct bytes text, struct expiry_date *date,
                                      struct error *error);
+
+/* The dates of one file that were parsed. Its rows repeat a few hundred dates, and parsing one is
+ * slow. Must be zero-initialized. */
+struct expiry_dates {
+    struct id_table texts; /* each begins with the date order in effect */
+    struct buffer dates;   /* struct expiry_date */
+};
+/* Like expiry_date_parse. The time zone must not change between calls. */
+[[nodiscard]] bool expiry_dates_parse(struct expiry_dates *parsed, struct bytes text,
+                                      struct expiry_date *date, struct error *error);
+void expiry_dates_free(struct expiry_dates *parsed);
+
 /* Also true for a date that has a time, or that cannot be parsed because it is ambiguous. */
 bool looks_like_date(struct bytes text);
 
