@@ -394,7 +394,6 @@ class Names(MistakeCase):
             ("order list --sku a", 'SKU "a"'),
             ("quota list a", 'SKU "a"'),
             ("quota list --channel wbe", 'channel "wbe"'),
-            ("stock history --actor nobody-", 'actor "nobody-"'),
             *((f"{each} --warehouse 99", 'warehouse "99"') for each in (*lists, *others)),
             *((f"{each} --sku-prefix Z", 'prefix "Z"') for each in (*lists, "item search")),
         ):
@@ -406,7 +405,7 @@ class Names(MistakeCase):
             "lot put NEW L1 --expires 2099-01-01",
             "item put CUP --name Cup",
             "warehouse put 3 --name Empty",
-            "stock set OLD 0 --warehouse 4 --actor ann",
+            "stock set OLD 0 --warehouse 4",
             "stock retire OLD --warehouse 4",
             "quota put A web --quantity 1",
         )
@@ -416,9 +415,17 @@ class Names(MistakeCase):
             "lot list OLD --warehouse 4",
             "stock list --warehouse 3 --sku-prefix A",
             "quota list B --channel web",
-            "stock history A --actor ann",
         ):
             self.assertLessEqual(len(self.quiet(command).splitlines()), 1)
+
+    def test_an_actor_without_changes_gets_a_hint_without_a_second_search(self):
+        def searches():
+            with urllib.request.urlopen(f"http://{self.endpoints}/metrics", timeout=harness.seconds(10)) as reply:
+                return sum(map(int, re.findall(r'_count{method="[^"]*ListHistory".* (\d+)', reply.read().decode())))
+
+        before = searches()
+        self.warned("stock history --actor nobody-", 'no changes by "nobody-" were found; --actor must match')
+        self.assertEqual(searches() - before, 1)
 
     def lookups(self):
         with urllib.request.urlopen(f"http://{self.endpoints}/metrics", timeout=harness.seconds(10)) as reply:

@@ -22,7 +22,6 @@ struct search {
     const char *sku_prefix;
     const char *lot;
     const char *channel;
-    const char *actor;
     uint32_t warehouse;
 };
 
@@ -95,20 +94,6 @@ static hf_verdict in_quotas(const struct search *search, void **page, bool *is_f
         .size = sizeof list, PAGE_OF(search), .channel = search->channel};
     hf_v1_list_quotas_response *reply;
     hf_verdict verdict = hf_v1_list_quotas(search->client, &list, &search->options, &reply);
-    *is_found = reply->count > 0;
-    *page = reply;
-    return verdict;
-}
-
-static hf_verdict in_history(const struct search *search, void **page, bool *is_found)
-{
-    const hf_v1_list_history_request list = {.size = sizeof list,
-                                             PAGE_OF(search),
-                                             .actor = search->actor,
-                                             .all_skus = true,
-                                             .newest_first = true};
-    hf_v1_list_history_response *reply;
-    hf_verdict verdict = hf_v1_list_history(search->client, &list, &search->options, &reply);
     *is_found = reply->count > 0;
     *page = reply;
     return verdict;
@@ -216,8 +201,11 @@ void warn_about_unknown_names(struct cli *cli)
     if (channel != NULL && find(cli, in_quotas, (struct search){.channel = channel}) == ABSENT) {
         warn(cli, "channel", channel);
     }
-    if (actor != NULL && find(cli, in_history, (struct search){.actor = actor}) == ABSENT) {
-        warn(cli, "actor", actor);
+    /* Only another search of the whole history could tell whether the actor exists. */
+    if (actor != NULL) {
+        cli_note(cli,
+                 "warning: no changes by \"%s\" were found; --actor must match the name exactly",
+                 actor);
     }
     check_warehouse(cli);
 }

@@ -10,7 +10,7 @@
 #include "cli/cli.h"
 
 /* If a read succeeded but found nothing, warns about each name that the cluster does not know.
- * Does nothing for JSON output, and never changes the exit code. */
+ * An actor only gets a hint. Does nothing for JSON output, and never changes the exit code. */
 void warn_about_unknown_names(struct cli *cli);
 
 #endif
