@@ -105,14 +105,14 @@ static bool has_every_line(const struct holds_import *run, size_t item, const hf
  * order, or gives a later expiry time that the ledger allows. A duration that is counted from
  * the time of the import, such as --ttl, never extends a hold. */
 static bool would_extend_hold(const struct holds_import *run, const struct held_order *held,
-                              const hf_order *order)
+                              const hf_v1_order *message)
 {
     int64_t now_ms = run->import->now_ms;
     if (held->is_confirmed) {
-        return hf_order_message(order)->confirmed_at_ms == 0;
+        return message->confirmed_at_ms == 0;
     }
     bool is_allowed = held->allows_backorder || held->end_ms - now_ms <= run->longest_ttl_ms;
-    return is_allowed && held->end_ms > order->expires_at_ms + EXPIRY_TOLERANCE_MS;
+    return is_allowed && held->end_ms > message->expires_at_ms + EXPIRY_TOLERANCE_MS;
 }
 
 /*
@@ -162,22 +162,22 @@ static bool has_freed_units(const hf_order *order)
 
 /* Returns true if the order's hold has ended and can be taken again. A deducted order does not show
  * whether its released units can, so only its expired units count. */
-static bool can_reacquire(const hf_order *order)
+static bool can_reacquire(const hf_order *order, const hf_v1_order *message)
 {
     bool has_units = false;
     for (size_t i = 0; i < order->line_count; i++) {
         has_units = has_units || order->state == HF_STATE_RELEASED || order->lines[i].expired > 0;
     }
-    return has_units && order->state != HF_STATE_RETURNED &&
-           hf_order_message(order)->replaced_by[0] == '\0';
+    return has_units && order->state != HF_STATE_RETURNED && message->replaced_by[0] == '\0';
 }
 
 /* Classifies an order that --confirm is to confirm. Once confirmed or shipped, it needs nothing
  * more, whether an import or a shop created it. */
 static enum comparison compare_paid_order(const struct holds_import *run, size_t item,
-                                          const hf_order *order, bool is_imported)
+                                          const hf_order *order, const hf_v1_order *message,
+                                          bool is_imported)
 {
-    bool is_confirmed = hf_order_message(order)->confirmed_at_ms != 0;
+    bool is_confirmed = message->confirmed_at_ms != 0;
     bool has_freed = has_freed_units(order);
     if (live_order(run, item)->unknown_remainder != NULL) {
         /* The refusal asks the user to enter the remainder. An imported order predates it. */
@@ -205,25 +205,26 @@ static bool is_paid_order(const struct holds_import *run, size_t item)
     return run->import->confirm && live_order(run, item)->is_confirmed;
 }
 
-static void classify_order(void *user, size_t item, const hf_order *order)
+static void classify_order(void *user, size_t item, const hf_order *order,
+                           const hf_v1_order *message)
 {
     struct search *search = user;
     const struct holds_import *run = search->run;
     struct existing *existing = &search->existing[item];
-    bool extends_hold = would_extend_hold(run, live_order(run, item), order);
+    bool extends_hold = would_extend_hold(run, live_order(run, item), message);
     bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
     existing->state = order->state;
     if (is_paid_order(run, item)) {
         existing->has_freed_units = has_freed_units(order);
-        existing->can_reacquire = can_reacquire(order);
-        existing->comparison = compare_paid_order(run, item, order, is_imported);
+        existing->can_reacquire = can_reacquire(order, message);
+        existing->comparison = compare_paid_order(run, item, order, message, is_imported);
         return;
     }
     /* An order that is no longer active is refused if no import created it, or if the file would
      * extend its hold. */
     if (order->state != HF_STATE_ACTIVE && (extends_hold || !is_imported)) {
         existing->comparison = EXISTING_CLOSED;
-    } else if (!hold_terms_match(live_order(run, item)->terms, hf_order_message(order))) {
+    } else if (!hold_terms_match(live_order(run, item)->terms, message)) {
         existing->comparison = EXISTING_OTHER_TERMS;
     } else if (!has_same_lines(run, item, order)) {
         existing->comparison = EXISTING_OTHER_LINES;

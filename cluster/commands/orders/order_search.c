@@ -1,19 +1,90 @@
 /*
- * order_search.c - looks up many orders by id, in parallel. The list of ids is divided into equal
- * ranges, one per thread.
+ * order_search.c - see order_search.h.
+ *
+ * The ledger's orders are listed by id, which is enough for a new ledger. A busy one has far more
+ * orders than the caller, so the list ends before it costs more than it can save. Each later id
+ * then needs its own call. Those calls are divided among threads, to hide their latency.
  *
  * A thread stops at its first failed call. If several threads fail, only one error is reported.
  */
 #include "order_search.h"
 
+#include <stdlib.h>
+
+#include "base/id_table.h"
+#include "base/limits.h"
+#include "cli/pages.h"
 #include "commands/admin/every_node.h"
 #include "output/readable.h"
 
 #define THREAD_COUNT 16
 static_assert(THREAD_COUNT <= NODES_MAX, "all threads must be able to run at once");
 
+/* A page of the list costs about as much as this many single lookups. */
+constexpr size_t LOOKUPS_PER_PAGE = 100;
+
+struct listed {
+    bool is_complete;
+    char last_id[LIMIT_ID_BYTES + 1]; /* the list has covered the ids up to this one */
+};
+
+/* A stale read may be answered by any node. That is safe if the caller gave a log index, because
+ * min_log_index makes the node first catch up to that index. */
+static hf_call_options options_of(const struct order_search *search)
+{
+    return (hf_call_options){.consistency = search->log_index != 0 ? HF_STALE : HF_LINEARIZABLE,
+                             .min_log_index = search->log_index};
+}
+
+/* `items` has the item of each number in `ids`. Returns false after reporting a failed call. */
+static bool read_pages(const struct order_search *search, const struct id_table *ids,
+                       const size_t *items, struct listed *listed)
+{
+    struct cli *cli = search->cli;
+    const hf_call_options options = options_of(search);
+    size_t pages_left = ids->count / LOOKUPS_PER_PAGE + 1;
+    bool is_read = true;
+    for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
+        hf_order_list *page;
+        hf_verdict verdict = CLI_CALL(cli, hf_list_orders(cli->client, nullptr, LIMIT_PAGE_ROWS,
+                                                          pages.token, &options, &page));
+        is_read = pages_accept(&pages, verdict, page);
+        if (!is_read) {
+            cli_fail_call(cli, verdict, page->message, nullptr);
+        }
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            const hf_order *order = &page->items[i];
+            uint32_t number;
+            if (id_table_find(ids, bytes_of_string(order->order_id), &number)) {
+                search->on_found(search->user, items[number], order, hf_order_message_at(page, i));
+            }
+            snprintf(listed->last_id, sizeof listed->last_id, "%s", order->order_id);
+        }
+        listed->is_complete = !pages.more;
+        pages.more = pages.more && --pages_left > 0;
+    }
+    return is_read;
+}
+
+static bool list_orders(const struct order_search *search, struct listed *listed)
+{
+    struct id_table ids = {};
+    size_t *items = memory_alloc((search->count + 1) * sizeof *items);
+    for (size_t i = 0; i < search->count; i++) {
+        const char *id = search->id(search->user, i);
+        if (id != nullptr) {
+            items[id_table_add(&ids, bytes_of_string(id))] = i;
+        }
+    }
+    bool is_read = ids.count <= 1 || read_pages(search, &ids, items, listed);
+    id_table_free(&ids);
+    free(items);
+    return is_read;
+}
+
 struct range {
     const struct order_search *search;
+    const struct listed *listed;
     size_t first;
     size_t end;
     hf_verdict failure;     /* HF_OK if no call has failed */
@@ -24,14 +95,10 @@ static void look_up_range(void *item)
 {
     struct range *range = item;
     const struct order_search *search = range->search;
-    /* A stale read may be answered by any node. That is safe if the caller gave a log index,
-     * because min_log_index makes the node first catch up to that index. */
-    const hf_call_options options = {.consistency =
-                                         search->log_index != 0 ? HF_STALE : HF_LINEARIZABLE,
-                                     .min_log_index = search->log_index};
+    const hf_call_options options = options_of(search);
     for (size_t i = range->first; i < range->end; i++) {
         const char *id = search->id(search->user, i);
-        if (id == NULL) {
+        if (id == NULL || strcmp(id, range->listed->last_id) <= 0) {
             continue;
         }
         hf_order *order;
@@ -42,18 +109,19 @@ static void look_up_range(void *item)
             return;
         }
         if (verdict == HF_OK) {
-            search->on_found(search->user, i, order);
+            search->on_found(search->user, i, order, hf_order_message(order));
         }
         hf_free(order);
     }
 }
 
-bool order_search_run(const struct order_search *search)
+static bool look_up_others(const struct order_search *search, const struct listed *listed)
 {
     struct range ranges[THREAD_COUNT];
     bool answered = true;
     for (size_t i = 0; i < THREAD_COUNT; i++) {
         ranges[i] = (struct range){.search = search,
+                                   .listed = listed,
                                    .first = search->count * i / THREAD_COUNT,
                                    .end = search->count * (i + 1) / THREAD_COUNT,
                                    .failure = HF_OK};
@@ -70,4 +138,10 @@ bool order_search_run(const struct order_search *search)
         hf_free(ranges[i].failed_reply);
     }
     return answered;
+}
+
+bool order_search_run(const struct order_search *search)
+{
+    struct listed listed = {};
+    return list_orders(search, &listed) && (listed.is_complete || look_up_others(search, &listed));
 }

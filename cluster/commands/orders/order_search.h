@@ -1,9 +1,10 @@
 /*
- * order_search.h - looks up many orders by id. Each order needs its own call, so the calls run in
- * parallel to hide their latency.
+ * order_search.h - looks up many orders by id.
  */
 #ifndef CLUSTER_ORDER_SEARCH_H
 #define CLUSTER_ORDER_SEARCH_H
+
+#include <holdfast/messages.h>
 
 #include "cli/cli.h"
 
@@ -14,11 +15,11 @@ struct order_search {
      * 0, they are linearizable reads. */
     uint64_t log_index;
     void *user;
-    /* Returns the item's order id, or NULL to skip the item. */
+    /* Returns the item's order id, which no other item has, or NULL to skip the item. */
     const char *(*id)(const void *user, size_t item);
     /* Called for each order that exists. Several threads call it concurrently, but at most once per
      * item. */
-    void (*on_found)(void *user, size_t item, const hf_order *order);
+    void (*on_found)(void *user, size_t item, const hf_order *order, const hf_v1_order *message);
 };
 
 /* Looks up the orders of all items. Returns false after reporting a failed call. */
