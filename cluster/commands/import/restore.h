@@ -15,6 +15,11 @@
 #include "base/id_table.h"
 #include "cli/cli.h"
 
+/* The maximum numbers of orders or transfers, and of their lines, in a batch. A batch of one may
+ * have more lines. */
+constexpr size_t RESTORE_BATCH_ITEMS = 100;
+constexpr size_t RESTORE_BATCH_LINES = 1000;
+
 /* A batch under construction. Must be zero-initialized. */
 struct restoration {
     struct id_table keys;   /* the stock levels, in the order of `needs` */

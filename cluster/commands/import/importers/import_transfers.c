@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "cli/pages.h"
 #include "commands/import/import.h"
 #include "commands/import/lot_rows.h"
 #include "commands/import/restore.h"
@@ -51,8 +52,17 @@ static const struct table_layout layout = {.name = "goods in transit",
                                            .marks = COLUMN_NAMES("transfer_id", "in_transit")};
 const struct table_layout *const transfer_layouts[] = {&layout, NULL};
 
+enum presence : uint8_t {
+    TRANSFER_ABSENT,
+    TRANSFER_IMPORTED, /* an import created it, or it is closed and was shipped at the same time */
+    TRANSFER_ID_TAKEN, /* an open transfer has the id, but no import created it */
+};
+
 struct transfer {
-    uint64_t line; /* the file line of the transfer's first row */
+    enum presence presence;
+    bool force;
+    bool lacks_expected; /* expected_ms was dropped */
+    uint64_t line;       /* the file line of the transfer's first row */
     uint32_t to_warehouse;
     bool from_outside;
     int64_t shipped_ms;
@@ -183,27 +193,46 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 
 /* ---- the ledger ---- */
 
-/* Looks up the id among the closed transfers if `closed` is true, and otherwise among the open
- * ones. Returns:
- * - HF_OK if an import created the transfer, or if it is closed and was shipped at `shipped_ms`.
- * - HF_ALREADY_EXISTS if an open transfer has the id, but no import created it.
- * - HF_TRANSFER_STATE if the id is free: no transfer was found, or only another closed one.
- * - A negative verdict for an error that has already been reported. */
-static hf_verdict look_up_transfer(struct cli *cli, const char *id, int64_t shipped_ms, bool closed)
+static void note_existing(struct transfers_import *run, const hf_v1_transfer_on_its_way *existing,
+                          bool closed)
 {
-    const hf_v1_get_transfer_request get = {
-        .size = sizeof get, .transfer_id = id, .closed = closed};
-    hf_v1_get_transfer_response *reply;
-    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &reply));
-    if (verdict < 0) {
-        cli_fail_call(cli, verdict, reply->message, NULL);
-    } else if (verdict == HF_OK && strcmp(reply->transfer->reason, IMPORT_REASON) != 0) {
-        /* A spreadsheet may have dropped the milliseconds. */
-        bool is_same = llabs(reply->transfer->created_at_ms - shipped_ms) < 1000;
-        verdict = !closed ? HF_ALREADY_EXISTS : is_same ? HF_OK : HF_TRANSFER_STATE;
+    uint32_t number;
+    if (!id_table_find(&run->ids, bytes_of_string(existing->transfer_id), &number) ||
+        transfer_at(run, number)->presence != TRANSFER_ABSENT) {
+        return;
     }
-    hf_free(reply);
-    return verdict;
+    struct transfer *transfer = transfer_at(run, number);
+    /* A spreadsheet may have dropped the milliseconds. */
+    bool is_same = closed && llabs(existing->created_at_ms - transfer->shipped_ms) < 1000;
+    if (is_same || strcmp(existing->reason, IMPORT_REASON) == 0) {
+        transfer->presence = TRANSFER_IMPORTED;
+    } else if (!closed) {
+        transfer->presence = TRANSFER_ID_TAKEN;
+    }
+}
+
+/* Sets the presence of the transfers that are among the ledger's closed or open ones. Returns false
+ * after reporting a failed call. */
+static bool find_existing(struct transfers_import *run, bool closed)
+{
+    struct cli *cli = run->import->cli;
+    hf_v1_list_transfers_request list = {
+        .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .closed = closed};
+    bool is_read = true;
+    for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
+        hf_v1_list_transfers_response *page;
+        list.page_token = pages.token;
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_transfers(cli->client, &list, nullptr, &page));
+        is_read = pages_accept(&pages, verdict, page);
+        if (!is_read) {
+            cli_fail_call(cli, verdict, page->message, nullptr);
+        }
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            note_existing(run, page->items[i], closed);
+        }
+    }
+    return is_read;
 }
 
 /* Adds a MarkStock for one line of a transfer of damaged or inspection units.
@@ -235,21 +264,20 @@ static void add_mark_stock(struct restoration *restoration, const struct transfe
     restoration_add(restoration, &mark);
 }
 
-/* Sends one ShipTransfer, together with the commands that prepare its source stock levels.
- * `restoration` collects these commands. */
-static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *transfer, bool force,
-                       struct error *why)
+/* Adds a ShipTransfer, together with the commands that prepare its source stock levels. */
+static void add_shipment(struct restoration *restoration, const char *id,
+                         const struct transfer *transfer)
 {
-    struct restoration restoration = {0};
     hf_request request = HF_REQUEST(HF_SHIP_TRANSFER);
     request.command.lines = lines_of(transfer, &request.command.line_count);
     request.command.reason = IMPORT_REASON;
     request.transfer_id = id;
     request.to_warehouse = transfer->to_warehouse;
     request.from_outside = transfer->from_outside;
-    request.reuse_id = transfer->from_outside; /* import_one has looked for a repetition */
+    request.reuse_id = transfer->from_outside; /* find_existing has looked for a repetition */
     request.from_condition = transfer->condition;
-    request.force = force;
+    /* The source may have fewer damaged or inspection units than it shipped. */
+    request.force = transfer->force || transfer->condition != 0;
     request_set_lots(&request, &transfer->lots);
     request.expected_at_ms = transfer->expected_ms;
     request.occurred_at_ms = transfer->from_outside ? 0 : transfer->shipped_ms;
@@ -257,78 +285,106 @@ static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *t
         const hf_line *line = &request.command.lines[i];
         /* Ask for no units. This only ensures that the source level is not retired during the
          * shipment. */
-        restoration_need(&restoration, line->sku, line->warehouse, (struct restore_need){0});
+        restoration_need(restoration, line->sku, line->warehouse, (struct restore_need){0});
         if (transfer->condition != 0) {
-            add_mark_stock(&restoration, transfer, line);
+            add_mark_stock(restoration, transfer, line);
         }
     }
-    restoration_add(&restoration, &request);
-    return restoration_send(&restoration, cli, why);
+    restoration_add(restoration, &request);
 }
 
-/* Ships the transfer. Rules for lots that took effect after the original shipment can refuse it, so
- * two refusals are retried:
+/* Prepares a retry if a rule for lots has refused the transfer, which may have taken effect after
+ * the original shipment. Returns false for any other refusal.
  * - HF_LOT_REQUIRED: the source now has the policy lots_required. The retry sets `force`.
  * - HF_LOT_BLOCKED: a lot is now recalled or too old to sell. The retry omits the expected arrival
  *   time, because units with such a time can be promised to customers. */
-static hf_verdict restore_transfer(struct cli *cli, const char *id, const struct transfer *exported,
-                                   struct error *why)
+static bool prepare_retry(struct transfer *transfer, hf_verdict verdict)
 {
-    struct transfer transfer = *exported;
-    bool force = transfer.condition != 0; /* the source may have fewer units than it shipped */
-    hf_verdict verdict = ship(cli, id, &transfer, force, why);
-    while ((verdict == HF_LOT_REQUIRED && !force) ||
-           (verdict == HF_LOT_BLOCKED && transfer.expected_ms != 0)) {
-        if (verdict == HF_LOT_REQUIRED) {
-            force = true;
-        } else {
-            transfer.expected_ms = 0;
-        }
-        verdict = ship(cli, id, &transfer, force, why);
+    if (verdict == HF_LOT_REQUIRED && !transfer->force) {
+        transfer->force = true;
+        return true;
     }
-    if (verdict == HF_OK && transfer.expected_ms != exported->expected_ms) {
-        cli_note(cli, "transfer %.100s has a blocked lot, so it is imported without expected_at",
-                 id);
+    if (verdict == HF_LOT_BLOCKED && transfer->expected_ms != 0) {
+        transfer->expected_ms = 0;
+        transfer->lacks_expected = true;
+        return true;
     }
-    return verdict;
+    return false;
 }
 
-/* Imports one transfer, or records its refusal. Returns false after reporting a failed call. */
-static bool import_one(struct transfers_import *run, uint32_t number)
+static void refuse_transfer(struct transfers_import *run, uint32_t number, const char *why)
+{
+    import_add_error(run->import, &run->refused, transfer_at(run, number)->line,
+                     "transfer %.100s: %s", id_table_text(&run->ids, number), why);
+}
+
+/* Ships the transfers as one batch. If the ledger refuses it, bisects the batch to find the refused
+ * transfer. Returns false after reporting a failed call. */
+static bool ship(struct transfers_import *run, const uint32_t *numbers, size_t count)
 {
     struct cli *cli = run->import->cli;
-    const char *id = id_table_text(&run->ids, number);
+    struct transfer *first = transfer_at(run, numbers[0]);
     struct error why;
-    error_set(&why, "another transfer with this id is in transit");
-    int64_t shipped_ms = transfer_at(run, number)->shipped_ms;
-    hf_verdict verdict = look_up_transfer(cli, id, shipped_ms, false);
-    if (verdict == HF_TRANSFER_STATE) { /* not among the open transfers, so try the closed ones */
-        verdict = look_up_transfer(cli, id, shipped_ms, true);
-    }
-    if (verdict == HF_OK) {
-        run->unchanged++;
-    } else if (verdict == HF_TRANSFER_STATE) { /* not imported yet */
-        verdict = run->import->dry_run ? HF_OK
-                                       : restore_transfer(cli, id, transfer_at(run, number), &why);
-        if (verdict == HF_OK) {
-            run->created++;
+    hf_verdict verdict;
+    do {
+        struct restoration restoration = {};
+        for (size_t i = 0; i < count; i++) {
+            add_shipment(&restoration, id_table_text(&run->ids, numbers[i]),
+                         transfer_at(run, numbers[i]));
         }
+        verdict = restoration_send(&restoration, cli, &why);
+    } while (count == 1 && prepare_retry(first, verdict));
+    if (verdict > HF_OK && count > 1) {
+        return ship(run, numbers, count / 2) && ship(run, numbers + count / 2, count - count / 2);
     }
     if (verdict > HF_OK) {
-        import_add_error(run->import, &run->refused, transfer_at(run, number)->line,
-                         "transfer %.100s: %s", id, why.text);
+        refuse_transfer(run, numbers[0], why.text);
+    } else if (verdict == HF_OK) {
+        run->created += count;
+    }
+    if (verdict == HF_OK && first->lacks_expected) {
+        cli_note(cli, "transfer %.100s has a blocked lot, so it is imported without expected_at",
+                 id_table_text(&run->ids, numbers[0]));
     }
     /* A refusal is a positive verdict too, and does not stop the import. */
     return verdict > 0;
 }
 
+/* Returns false after reporting a failed call. */
+static bool import_all(struct transfers_import *run)
+{
+    uint32_t batch[RESTORE_BATCH_ITEMS];
+    size_t count = 0;
+    size_t lines = 0;
+    for (uint32_t i = 0; i < run->ids.count; i++) {
+        const struct transfer *transfer = transfer_at(run, i);
+        size_t line_count = transfer->lines.len / sizeof(hf_line);
+        if (count == RESTORE_BATCH_ITEMS ||
+            (count > 0 && lines + line_count > RESTORE_BATCH_LINES)) {
+            progress_show(i, run->ids.count, "transfers");
+            if (!ship(run, batch, count)) {
+                return false;
+            }
+            count = lines = 0;
+        }
+        if (transfer->presence == TRANSFER_IMPORTED) {
+            run->unchanged++;
+        } else if (transfer->presence == TRANSFER_ID_TAKEN) {
+            refuse_transfer(run, i, "another transfer with this id is in transit");
+        } else if (run->import->dry_run) {
+            run->created++;
+        } else {
+            batch[count++] = i;
+            lines += line_count;
+        }
+    }
+    return count == 0 || ship(run, batch, count);
+}
+
 static void run_import(struct transfers_import *run)
 {
-    bool good = true;
-    for (uint32_t i = 0; good && i < run->ids.count; i++) {
-        progress_show(i, run->ids.count, "transfers");
-        good = import_one(run, i);
-    }
+    /* The closed transfers are read last, so that one that closes meanwhile is not missed. */
+    bool good = find_existing(run, false) && find_existing(run, true) && import_all(run);
     progress_clear();
     const struct statistic statistics[] = {
         {"lines", (double)run->rows, 0},

@@ -14,10 +14,6 @@
 #include "commands/import/import_holds.h"
 #include "commands/import/restore.h"
 
-/* The maximum numbers of steps and lines in a batch. A batch of one step may have more lines. */
-#define BATCH_STEPS 100
-#define BATCH_LINES 1000
-
 #define HELD_UNITS_STEP SIZE_MAX
 
 struct step {
@@ -136,7 +132,7 @@ static bool send_steps(struct holds_import *run, const struct step *steps, size_
 {
     struct restoration restoration = {0};
     struct error why;
-    hf_line *lines[BATCH_STEPS];
+    hf_line *lines[RESTORE_BATCH_ITEMS];
     size_t added = 0;
     for (size_t i = 0; i < count; i++) {
         if (live_order(run, steps[i].item)->needs_restoring) {
@@ -167,9 +163,9 @@ static size_t batch_end(const struct holds_import *run, const struct step *steps
 {
     size_t lines = live_order(run, steps[first].item)->line_count;
     size_t end = first + 1;
-    for (; end < count && end - first < BATCH_STEPS; end++) {
+    for (; end < count && end - first < RESTORE_BATCH_ITEMS; end++) {
         lines += live_order(run, steps[end].item)->line_count;
-        if (lines > BATCH_LINES) {
+        if (lines > RESTORE_BATCH_LINES) {
             break;
         }
     }
