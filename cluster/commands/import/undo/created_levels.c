@@ -73,10 +73,11 @@ void created_levels_count(struct undo_report *report, const hf_v1_command_result
     if (count > 0) {
         qsort(levels, count, sizeof *levels, compare_by_creation);
     }
-    /* Those that the import created are the newest, so a binary search finds the first of them. */
+    /* Those that the import created are the newest, so a binary search finds the first of them.
+     * Usually it created all or none, so the search begins with the two ends. */
     size_t low = 0;
     for (size_t high = count; verdict == HF_OK && low < high;) {
-        size_t middle = low + (high - low) / 2;
+        size_t middle = low == 0 ? 0 : high == count ? count - 1 : low + (high - low) / 2;
         bool is_imported;
         verdict = read_origin(report, &levels[middle], &is_imported);
         high = is_imported ? middle : high;

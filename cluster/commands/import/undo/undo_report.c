@@ -10,7 +10,10 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/param.h>
 
+#include "base/limits.h"
 #include "files/stock_keys.h"
 #include "output/readable.h"
 #include "output/summary.h"
@@ -87,27 +90,24 @@ static void add_json_warning(struct undo_report *report, const hf_v1_failed_line
 
 /* Warns that the stock level's lots may still be as the import set them. Setting or counting only
  * the total quantity after the import does not correct the lots. */
-static void warn_about_unrestored_lots(struct cli *cli, const hf_v1_failed_line *line,
+static void warn_about_unrestored_lots(struct cli *cli, const hf_stock_list *levels, size_t at,
                                        const char *level)
 {
-    const hf_v1_get_stock_request query = {
-        .size = sizeof query, .sku = line->sku, .warehouse = line->warehouse};
-    hf_v1_get_stock_response *reply;
-    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_stock(cli->client, &query, NULL, &reply));
+    hf_verdict verdict = levels->verdict == HF_OK ? levels->items[at].verdict : levels->verdict;
     if (verdict != HF_OK) {
         cli_note(cli, "cannot read %s (%s); if it has lots, count it by lot", level,
                  hf_verdict_name(verdict));
-    } else if (reply->stock->has_lots) {
+    } else if (hf_stock_message_at(levels, at)->has_lots) {
         cli_note(cli, "warning: the lots of %s may still be those of the import; count it by lot",
                  level);
     }
-    hf_free(reply);
 }
 
 /* Explains a stock level that the undo reported as a failed line. `is_corrected` is true if the
- * undo corrected its quantity, and `has_lots` if the undo changed its lots. */
+ * undo corrected its quantity, and `has_lots` if the undo changed its lots. The stock level is
+ * item `at` of `levels`. */
 static void print_warning(const struct undo_report *report, const hf_v1_failed_line *line,
-                          bool is_corrected, bool has_lots)
+                          bool is_corrected, bool has_lots, const hf_stock_list *levels, size_t at)
 {
     struct cli *cli = report->cli;
     const char *stays = report->is_dry_run ? "would stay" : "stays";
@@ -144,9 +144,35 @@ static void print_warning(const struct undo_report *report, const hf_v1_failed_l
                  level, stays, line->available);
     }
     if (line->reason != HF_INSUFFICIENT_STOCK && !has_lots && !is_corrected) {
-        warn_about_unrestored_lots(cli, line, level);
+        warn_about_unrestored_lots(cli, levels, at, level);
     }
     buffer_free(&name);
+}
+
+/* Reports up to LIMIT_QUERY_ITEMS failed lines. */
+static void report_failed(struct undo_report *report, const hf_v1_failed_line *const *lines,
+                          size_t count, const struct id_table *corrected,
+                          const struct id_table *with_lots)
+{
+    struct cli *cli = report->cli;
+    hf_stock_key *keys = memory_alloc(count * sizeof *keys);
+    hf_stock_list *levels;
+    for (size_t i = 0; i < count; i++) {
+        keys[i] = (hf_stock_key){.sku = lines[i]->sku, .warehouse = lines[i]->warehouse};
+    }
+    /* A failure is reported for each line that needs its stock level. */
+    (void)CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, nullptr, &levels));
+    for (size_t i = 0; i < count; i++) {
+        const hf_v1_failed_line *line = lines[i];
+        uint32_t found;
+        print_warning(report, line, stock_keys_find(corrected, line->sku, line->warehouse, &found),
+                      stock_keys_find(with_lots, line->sku, line->warehouse, &found), levels, i);
+        if (cli->output == OUTPUT_JSON) {
+            add_json_warning(report, line);
+        }
+    }
+    hf_free(levels);
+    free(keys);
 }
 
 void undo_report_page(struct undo_report *report, const hf_v1_command_result *page)
@@ -168,14 +194,10 @@ void undo_report_page(struct undo_report *report, const hf_v1_command_result *pa
         report_lot(report, lot);
         stock_keys_add(&with_lots, bytes_of_string(lot->sku), lot->warehouse);
     }
-    for (size_t i = 0; i < page->failed_lines_count; i++) {
-        const hf_v1_failed_line *line = page->failed_lines[i];
-        uint32_t found;
-        print_warning(report, line, stock_keys_find(&corrected, line->sku, line->warehouse, &found),
-                      stock_keys_find(&with_lots, line->sku, line->warehouse, &found));
-        if (report->cli->output == OUTPUT_JSON) {
-            add_json_warning(report, line);
-        }
+    for (size_t at = 0; at < page->failed_lines_count; at += LIMIT_QUERY_ITEMS) {
+        report_failed(report, page->failed_lines + at,
+                      MIN(page->failed_lines_count - at, LIMIT_QUERY_ITEMS), &corrected,
+                      &with_lots);
     }
     id_table_free(&corrected);
     id_table_free(&with_lots);
