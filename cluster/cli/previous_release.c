@@ -1,6 +1,7 @@
 /* previous_release.c - see previous_release.h. */
 #include "previous_release.h"
 
+#include "base/limits.h"
 #include "base/released.h"
 #include "required_version.h"
 
@@ -32,4 +33,11 @@ void request_drop_new_flags(struct cli *cli, hf_request *request)
         versions.ready <= RELEASED_LEDGER_VERSION) {
         request->reactivate = request->reuse_id = false;
     }
+}
+
+size_t keys_per_read(struct cli *cli, size_t count)
+{
+    bool is_batched = count > 1 && (versions_of(cli).current > RELEASED_LEDGER_VERSION ||
+                                    versions_of(cli).ready > RELEASED_LEDGER_VERSION);
+    return is_batched ? LIMIT_PAGE_ROWS : 1;
 }

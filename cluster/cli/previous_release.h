@@ -2,7 +2,7 @@
  * previous_release.h - adapts the command line to a cluster that still has the previous release's
  * ledger version, or some of its nodes. The next release deletes this file and its uses.
  *
- * `cli` must be connected. Only the first call of either function asks the cluster.
+ * `cli` must be connected. Only the first call of any function asks the cluster.
  */
 #ifndef CLUSTER_PREVIOUS_RELEASE_H
 #define CLUSTER_PREVIOUS_RELEASE_H
@@ -17,5 +17,9 @@ bool ledger_has_previous_rules(struct cli *cli);
 /* Clears `reactivate` and `reuse_id` if a node may refuse them as unknown fields. The previous
  * rules need neither. */
 void request_drop_new_flags(struct cli *cli, hf_request *request);
+
+/* Returns how many of `count` keys one read of lots or history may have. That is 1 if a node may
+ * refuse the field `keys`, so the caller must name a single key with the older fields. */
+size_t keys_per_read(struct cli *cli, size_t count);
 
 #endif

@@ -31,7 +31,6 @@ class LotCase(FeedCase):
 
 class ManyLots(LotCase):
     def test_a_dry_run_knows_the_lots_of_other_warehouses(self):
-        """With 60 rows, only the first page of lots is prefetched. With 200 rows, both are."""
         header = "sku,warehouse,lot,expires,on_hand\n"
         self.load(header + "".join(f"S{i:04},1,L,2099-01-20,1\n" for i in range(1010)))
         for warehouse, rows in ((2, 60), (3, 200)):

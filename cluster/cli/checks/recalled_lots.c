@@ -1,37 +1,18 @@
 /* recalled_lots.c - see recalled_lots.h. */
 #include "recalled_lots.h"
 
-#include <ctype.h>
-
+#include "base/lot_names.h"
 #include "cli/hint.h"
 #include "cli/kept_text.h"
 #include "cli/pages.h"
 #include "cli/previous_release.h"
-
-#define SEPARATORS " -_./"
-
-/* Compares two names without regard to case and separators. */
-static bool names_match(const char *a, const char *b)
-{
-    for (;; a++, b++) {
-        a += strspn(a, SEPARATORS);
-        b += strspn(b, SEPARATORS);
-        if (*a == '\0' || tolower((unsigned char)*a) != tolower((unsigned char)*b)) {
-            return *a == *b;
-        }
-    }
-}
-
-bool lot_names_resemble(const char *a, const char *b)
-{
-    return names_match(a + strspn(a, "0" SEPARATORS), b + strspn(b, "0" SEPARATORS));
-}
 
 const char *find_recalled_lookalike(struct cli *cli, const char *sku, const char *lot,
                                     hf_verdict *verdict, struct error *error)
 {
     hf_v1_list_lots_request filter = {
         .size = sizeof filter, .sku = sku, .recalled_only = true, .page_size = LIMIT_PAGE_ROWS};
+    const struct bytes wanted = bytes_of_string(lot);
     const char *lookalike = NULL;
     bool is_recalled = false;
     for (struct pages pages = pages_of(NULL, NULL); pages_next(&pages);) {
@@ -44,8 +25,9 @@ const char *find_recalled_lookalike(struct cli *cli, const char *sku, const char
             const char *name = page->items[i]->lot;
             is_recalled = is_recalled || strcmp(name, lot) == 0;
             /* The previous rules accept an existing lot that differs in leading zeros. */
-            if (lookalike == NULL && lot_names_resemble(name, lot) &&
-                (names_match(name, lot) || !ledger_has_previous_rules(cli))) {
+            if (lookalike == NULL && lot_names_resemble(bytes_of_string(name), wanted) &&
+                (lot_names_match(bytes_of_string(name), wanted) ||
+                 !ledger_has_previous_rules(cli))) {
                 lookalike = kept_text(name);
             }
         }

@@ -15,10 +15,6 @@ bool is_checked_for_recalled_lots(hf_command_kind kind);
  * recalled one. */
 void check_recalled_lots(struct subject *subject);
 
-/* Returns true if the names differ at most in case, separators and leading zeros. The ledger finds
- * the same names by a search of its keys (ledger/commands/lots/lot_spelling.c). */
-bool lot_names_resemble(const char *a, const char *b);
-
 /* Returns the name of a recalled lot that `lot` resembles (a kept_text). Returns NULL if there is
  * none, or if `lot` is recalled too. `cli` must be connected. If the lookup fails, sets *verdict
  * and `error`. */

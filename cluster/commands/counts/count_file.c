@@ -236,16 +236,19 @@ static void drop_failed(struct run *run, struct part *part, const hf_result *res
 static bool drop_ambiguous_lines(struct run *run)
 {
     size_t kept = 0;
-    bool *moved = memory_alloc(PART_LINES * sizeof *moved);
-    bool answered = true;
+    size_t count = run->list.row_count;
+    struct counted_sku *skus = memory_alloc((count + 1) * sizeof *skus);
+    for (size_t i = 0; i < count; i++) {
+        skus[i] = (struct counted_sku){.sku = run->lines[i].sku,
+                                       .time_ms = run->list.rows[i].counted_at_ms};
+    }
+    bool answered =
+        counted_time_find_moved(run->file->cli, run->opened_at_ms, run->warehouse, skus, count);
     for (size_t i = 0; answered && i < run->part_count; i++) {
         struct part *part = &run->parts[i];
-        answered = counted_time_find_moved(
-            run->file->cli, run->list.rows[part->first].counted_at_ms, run->opened_at_ms,
-            run->warehouse, run->lines + part->first, part->count, moved);
         /* Iterate backwards, because drop_line moves the last line into the gap. */
-        for (size_t k = part->count; answered && k > 0; k--) {
-            if (moved[k - 1]) {
+        for (size_t k = part->count; k > 0; k--) {
+            if (skus[part->first + k - 1].has_moved) {
                 drop_line(run, part, part->first + k - 1,
                           " was sold or moved in the same minute as its counted_at; recount it, or "
                           "include seconds, such as 14:05:30");
@@ -256,7 +259,7 @@ static bool drop_ambiguous_lines(struct run *run)
         }
     }
     run->part_count = kept;
-    free(moved);
+    free(skus);
     return answered;
 }
 

@@ -86,15 +86,14 @@ const struct subcommand count_cancel_subcommand = {
 
 /* ---- submit ---- */
 
-/* Reports an error and returns false if any moved[i] is set. The flag means that the stock of
- * lines[i] changed so close to --counted-at that the order of the two events is unknown. */
-static bool check_none_moved(struct cli *cli, const hf_line *lines, size_t count, const bool *moved)
+/* Reports an error and returns false if any SKU has moved. */
+static bool check_none_moved(struct cli *cli, const struct counted_sku *skus, size_t count)
 {
     struct buffer names = {0};
     for (size_t i = 0; i < count; i++) {
-        if (moved[i]) {
+        if (skus[i].has_moved) {
             buffer_printf(&names, names.len > 0 ? ", " : "");
-            append_name(&names, bytes_of_string(lines[i].sku));
+            append_name(&names, bytes_of_string(skus[i].sku));
         }
     }
     bool none = names.len == 0;
@@ -135,12 +134,15 @@ static bool check_counted_time(struct cli *cli)
     if (verdict < 0) {
         cli_fail_call(cli, verdict, list->message, NULL);
     } else if (verdict == HF_OK && list->items[0].state == HF_COUNT_OPEN) {
-        const hf_line *lines = request.command.lines;
-        bool *moved = memory_zalloc(line_count * sizeof *moved);
-        is_valid = counted_time_find_moved(cli, request.counted_at_ms, list->items[0].opened_at_ms,
-                                           list->items[0].warehouse, lines, line_count, moved) &&
-                   check_none_moved(cli, lines, line_count, moved);
-        free(moved);
+        struct counted_sku *skus = memory_zalloc((line_count + 1) * sizeof *skus);
+        for (size_t i = 0; i < line_count; i++) {
+            skus[i].sku = request.command.lines[i].sku;
+            skus[i].time_ms = request.counted_at_ms;
+        }
+        is_valid = counted_time_find_moved(cli, list->items[0].opened_at_ms,
+                                           list->items[0].warehouse, skus, line_count) &&
+                   check_none_moved(cli, skus, line_count);
+        free(skus);
     }
     hf_free(list);
     return is_valid;

@@ -24,9 +24,15 @@ bool take_counted_time(struct cli *cli, const char *text, int64_t *time_ms);
 /* Returns true if the time is on a full minute, such as 14:05:00. */
 bool counted_time_is_minute(int64_t time_ms);
 
-/* Sets moved[i] if the stock level of lines[i] changed during the period in which it may have been
- * counted. `count` is the length of both arrays. Returns false after reporting a failed call. */
-bool counted_time_find_moved(struct cli *cli, int64_t time_ms, int64_t opened_ms,
-                             uint32_t warehouse, const hf_line *lines, size_t count, bool *moved);
+struct counted_sku {
+    const char *sku;
+    int64_t time_ms;
+    bool
+        has_moved; /* its stock level changed during the period in which it may have been counted */
+};
+
+/* Sets has_moved. Returns false after reporting a failed call. */
+[[nodiscard]] bool counted_time_find_moved(struct cli *cli, int64_t opened_ms, uint32_t warehouse,
+                                           struct counted_sku *skus, size_t count);
 
 #endif

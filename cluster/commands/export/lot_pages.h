@@ -2,9 +2,7 @@
 #ifndef CLUSTER_LOT_PAGES_H
 #define CLUSTER_LOT_PAGES_H
 
-#include <holdfast/messages.h>
-
-#include "cli/cli.h"
+#include "cli/level_reads.h"
 
 /* To initialize, set the first three members and zero the others. */
 struct lot_pages {
@@ -15,13 +13,6 @@ struct lot_pages {
     hf_v1_list_lot_stock_response *page;
     char *token; /* from which an outdated page is read again; NULL for the first page */
     size_t at;   /* the first item that may still be needed */
-};
-
-/* The rows of one stock level, all from one read. The unassigned units, if any, come last. */
-struct level_lot_rows {
-    const hf_v1_lot_stock *const *items;
-    size_t count;
-    uint64_t log_index;
 };
 
 /* Finds the rows of a stock level, at `min_log_index` or later. Levels must be requested in key

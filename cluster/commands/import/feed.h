@@ -37,6 +37,11 @@ struct feed {
     uint64_t listed_index; /* from missing_levels_add */
 };
 
+static inline bool feed_row_is_pending(const void *feed, size_t row)
+{
+    return ((const struct feed *)feed)->outcomes[row] == FEED_PENDING;
+}
+
 /* In both macros, `line_errors` names a member of struct feed: `refused` or `notes`. FEED_NOTE adds
  * a message about a row to that member. FEED_LEVEL builds the argument for the functions of
  * level_notes.h. */

@@ -11,6 +11,7 @@
 #include <inttypes.h>
 
 #include "base/quantities.h"
+#include "cli/ordered_send.h"
 #include "cli/pages.h"
 #include "commands/import/rules/predict_level.h"
 #include "output/readable.h"
@@ -206,30 +207,48 @@ bool missing_levels_add(const struct import *import, struct stock_list *list,
 
 /* ---- CompleteImport ---- */
 
-/* Sends a CompleteImport for one warehouse. Repeating that command is harmless, so its request
- * id need not be the same in every run. */
-static bool declare_complete(const struct import *import, const char *import_id, uint32_t warehouse)
+struct declaration {
+    const struct search *search;
+    const char *import_id;
+};
+
+static bool handle_declared(void *user, size_t item, const hf_result *result)
 {
-    struct cli *cli = import->cli;
-    hf_request complete = HF_REQUEST(HF_COMPLETE_IMPORT);
-    hf_result *result;
-    complete.import_id = import_id;
-    complete.command.warehouse = warehouse;
-    complete.command.reason = IMPORT_REASON;
-    complete.sku_prefix = import->sku_prefix;
-    complete.as_of_ms = import->as_of_ms;
-    hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, &complete, NULL, &result));
+    const struct declaration *declaration = user;
+    struct cli *cli = declaration->search->import->cli;
+    hf_verdict verdict = result->verdict;
     if (verdict != HF_OK) {
-        cli_note(cli, "the import id is %s", import_id);
+        cli_note(cli, "the import id is %s", declaration->import_id);
         cli_fail(cli, exit_code_of(verdict),
                  "the rows of the file were sent, but --complete failed in warehouse %" PRIu32
                  ": %s: %s; %s",
-                 warehouse, hf_verdict_name(verdict), result->message,
+                 warehouse_at(declaration->search, (uint32_t)item), hf_verdict_name(verdict),
+                 result->message,
                  verdict == HF_DENIED ? "if your role has a SKU prefix, pass it as --sku-prefix"
                                       : "run the same command again to resume");
     }
-    hf_free(result);
     return verdict == HF_OK;
+}
+
+/* Sends a CompleteImport for each warehouse. Repeating that command is harmless, so its request
+ * id need not be the same in every run. */
+static bool declare_complete(const struct search *search, const char *import_id)
+{
+    const struct import *import = search->import;
+    struct buffer requests = {};
+    for (uint32_t i = 0; i < search->warehouses.count; i++) {
+        hf_request complete = HF_REQUEST(HF_COMPLETE_IMPORT);
+        complete.import_id = import_id;
+        complete.command.warehouse = warehouse_at(search, i);
+        complete.command.reason = IMPORT_REASON;
+        complete.sku_prefix = import->sku_prefix;
+        complete.as_of_ms = import->as_of_ms;
+        buffer_append(&requests, &complete, sizeof complete);
+    }
+    bool good = send_in_order(import->cli, &requests, handle_declared,
+                              &(struct declaration){search, import_id});
+    buffer_free(&requests);
+    return good;
 }
 
 /* Returns true if the history proves that the feed has a row for every stock level that was
@@ -267,10 +286,7 @@ bool missing_levels_complete(const struct import *import, struct stock_list *lis
                              const char *import_id, uint64_t listed_index)
 {
     struct search search = begin_search(import, list);
-    bool good = true;
-    for (uint32_t i = 0; good && i < search.warehouses.count; i++) {
-        good = declare_complete(import, import_id, warehouse_at(&search, i));
-    }
+    bool good = declare_complete(&search, import_id);
     if (good && !(search.warehouses.count == 1 && has_all_new_levels(&search, listed_index))) {
         good = visit_all(&search);
     }

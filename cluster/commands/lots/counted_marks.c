@@ -9,6 +9,7 @@
 
 #include "base/limits.h"
 #include "cli/hint.h"
+#include "cli/level_reads.h"
 #include "cli/pages.h"
 #include "unverified.h"
 
@@ -35,41 +36,76 @@ static bool accept_page(struct cli *cli, struct pages *pages, hf_verdict verdict
     return pages_accept(pages, verdict, page);
 }
 
-/* Returns the units that were marked with QUARANTINE_REASON, and not yet released. */
-static int64_t quarantined_units(struct cli *cli, const hf_v1_stock *stock)
+/* A stock level with lots and marks, which was counted by lot. */
+struct marked_level {
+    const hf_v1_stock *stock;
+    int64_t without_lot;
+    int64_t quarantined; /* units that were marked with QUARANTINE_REASON, and not yet released */
+};
+
+/* The SKUs that are unverified in the count's warehouse. They are read when first needed. */
+struct unverified_skus {
+    bool is_read;
+    bool has_failed;
+    struct id_table skus;
+};
+
+static void add_unverified(void *skus, const hf_v1_unverified_stock *level)
 {
-    int64_t units = 0;
-    for (struct pages pages = pages_of(NULL, NULL); pages_next(&pages);) {
-        const hf_v1_list_history_request query = {.size = sizeof query,
-                                                  .sku = stock->sku,
-                                                  .warehouse = stock->warehouse,
-                                                  .page_size = LIMIT_PAGE_ROWS,
-                                                  .page_token = pages.token};
-        hf_v1_list_history_response *page;
-        hf_verdict verdict = CLI_CALL(cli, hf_v1_list_history(cli->client, &query, NULL, &page));
-        size_t count = accept_page(cli, &pages, verdict, page) ? page->count : 0;
-        for (size_t i = 0; i < count; i++) {
-            const hf_v1_history_row *row = page->items[i];
-            units += strcmp(row->reason, QUARANTINE_REASON) == 0 ? row->inspection_change : 0;
-            units = within(units, row->inspection_after);
-        }
-    }
-    return units;
+    id_table_add(skus, bytes_of_string(level->sku));
 }
 
-static int64_t marks_without_lot(struct cli *cli, const hf_v1_stock *stock)
+static bool may_be_unverified(struct cli *cli, struct unverified_skus *list,
+                              const hf_v1_stock *stock)
 {
-    const hf_v1_list_lot_stock_request query = {
-        .size = sizeof query, .sku = stock->sku, .warehouse = stock->warehouse};
-    hf_v1_list_lot_stock_response *page; /* a stock level is never split */
-    int64_t units = stock->damaged + stock->inspection;
-    hf_verdict verdict = CLI_CALL(cli, hf_v1_list_lot_stock(cli->client, &query, NULL, &page));
-    size_t count = is_read(cli, verdict) ? page->count : 0;
-    for (size_t i = 0; i < count; i++) {
-        units -= page->items[i]->marked;
+    const hf_v1_list_unverified_stock_request query = {.size = sizeof query,
+                                                       .warehouse = stock->warehouse};
+    uint32_t number;
+    if (!list->is_read) {
+        list->is_read = true;
+        list->has_failed = visit_unverified(cli, query, add_unverified, &list->skus) != HF_OK;
     }
-    hf_free(page);
-    return units;
+    return list->has_failed || id_table_find(&list->skus, bytes_of_string(stock->sku), &number);
+}
+
+static void read_marks_without_lot(struct cli *cli, struct marked_level *levels, size_t count)
+{
+    struct level_read read = {.cli = cli};
+    for (size_t i = 0; i < count; i++) {
+        const hf_v1_stock *stock = levels[i].stock;
+        stock_keys_add(&read.levels, bytes_of_string(stock->sku), stock->warehouse);
+    }
+    (void)is_read(cli, level_read_lots(&read));
+    for (size_t i = 0; i < count; i++) {
+        const struct level_lot_rows lots = level_read_lots_of(&read, levels[i].stock);
+        levels[i].without_lot = levels[i].stock->damaged + levels[i].stock->inspection;
+        for (size_t k = 0; k < lots.count; k++) {
+            levels[i].without_lot -= lots.items[k]->marked;
+        }
+    }
+    level_read_free(&read);
+}
+
+static void add_quarantine(void *by_number, uint32_t number, const hf_v1_history_row *row)
+{
+    int64_t *units = &((struct marked_level **)by_number)[number]->quarantined;
+    *units += strcmp(row->reason, QUARANTINE_REASON) == 0 ? row->inspection_change : 0;
+    *units = within(*units, row->inspection_after);
+}
+
+static void read_quarantines(struct cli *cli, struct marked_level *levels, size_t count)
+{
+    struct level_read read = {.cli = cli};
+    struct marked_level *by_number[LIMIT_PAGE_ROWS];
+    for (size_t i = 0; i < count; i++) {
+        const hf_v1_stock *stock = levels[i].stock;
+        if (levels[i].without_lot > 0 && stock->inspection > 0) {
+            by_number[stock_keys_add(&read.levels, bytes_of_string(stock->sku), stock->warehouse)] =
+                &levels[i];
+        }
+    }
+    (void)is_read(cli, level_read_history(&read, 0, 0, add_quarantine, (void *)by_number));
+    level_read_free(&read);
 }
 
 /* --force lets the command name no lot. */
@@ -86,11 +122,13 @@ static void note_command(struct cli *cli, const hf_v1_stock *stock, int64_t unit
     }
 }
 
-static void note_level(struct cli *cli, const hf_v1_stock *stock)
+static void note_level(struct cli *cli, struct unverified_skus *unverified,
+                       const struct marked_level *level)
 {
-    int64_t units = marks_without_lot(cli, stock);
-    int64_t quarantined = units > 0 && stock->inspection > 0 ? quarantined_units(cli, stock) : 0;
-    if (quarantined > 0 && may_be_unverified(cli, stock->sku, stock->warehouse)) {
+    const hf_v1_stock *stock = level->stock;
+    int64_t units = level->without_lot;
+    int64_t quarantined = level->quarantined;
+    if (quarantined > 0 && may_be_unverified(cli, unverified, stock)) {
         cli_note(cli,
                  "warning: keep the quarantine of %s, because it may still have recalled units "
                  "under another lot or none. Count it again, and give the lot of every unit",
@@ -123,7 +161,7 @@ static uint32_t warehouse_of(struct cli *cli, const char *count_id)
     return warehouse;
 }
 
-static void note_lines(struct cli *cli, const char *count_id,
+static void note_lines(struct cli *cli, const char *count_id, struct unverified_skus *unverified,
                        const hf_v1_list_count_lines_response *page)
 {
     hf_stock_key keys[LIMIT_PAGE_ROWS];
@@ -143,17 +181,25 @@ static void note_lines(struct cli *cli, const char *count_id,
     hf_v1_batch_get_stock_response *levels;
     hf_verdict verdict = CLI_CALL(cli, hf_v1_batch_get_stock(cli->client, &query, NULL, &levels));
     size_t count = is_read(cli, verdict) ? levels->stocks_count : 0;
-    for (size_t i = 0; i < count; i++) {
+    struct marked_level marked[LIMIT_PAGE_ROWS];
+    size_t marked_count = 0;
+    for (size_t i = 0; i < count && i < LIMIT_PAGE_ROWS; i++) {
         const hf_v1_stock *stock = levels->stocks[i]->stock;
         if (stock != NULL && stock->has_lots && stock->damaged + stock->inspection > 0) {
-            note_level(cli, stock);
+            marked[marked_count++] = (struct marked_level){.stock = stock};
         }
+    }
+    read_marks_without_lot(cli, marked, marked_count);
+    read_quarantines(cli, marked, marked_count);
+    for (size_t i = 0; i < marked_count; i++) {
+        note_level(cli, unverified, &marked[i]);
     }
     hf_free(levels);
 }
 
 void note_counted_marks(struct cli *cli, const char *count_id)
 {
+    struct unverified_skus unverified = {};
     for (struct pages pages = pages_of(NULL, NULL); pages_next(&pages);) {
         const hf_v1_list_count_lines_request query = {.size = sizeof query,
                                                       .count_id = count_id,
@@ -163,7 +209,8 @@ void note_counted_marks(struct cli *cli, const char *count_id)
         hf_verdict verdict =
             CLI_CALL(cli, hf_v1_list_count_lines(cli->client, &query, NULL, &page));
         if (accept_page(cli, &pages, verdict, page)) {
-            note_lines(cli, count_id, page);
+            note_lines(cli, count_id, &unverified, page);
         }
     }
+    id_table_free(&unverified.skus);
 }

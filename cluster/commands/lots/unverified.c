@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "base/limits.h"
 #include "cli/hint.h"
@@ -87,49 +88,31 @@ void note_unverified_in_recall(struct cli *cli, const char *sku, uint32_t wareho
     (void)visit_unverified(cli, query, note_level, &(struct recall){.cli = cli});
 }
 
-static void mark_found(void *context, const hf_v1_unverified_stock *)
+/* Adds the stock levels that have sellable units to a buffer of hf_stock_key without SKUs. */
+static void add_sellable(void *keys, const hf_v1_unverified_stock *level)
 {
-    *(bool *)context = true;
-}
-
-bool may_be_unverified(struct cli *cli, const char *sku, uint32_t warehouse)
-{
-    const hf_v1_list_unverified_stock_request query = {
-        .size = sizeof query, .sku = sku, .warehouse = warehouse};
-    bool is_found = false;
-    return visit_unverified(cli, query, mark_found, &is_found) != HF_OK || is_found;
-}
-
-struct date_change {
-    struct cli *cli;
-    int64_t expires_ms; /* 0 if a minimum shelf life has changed */
-};
-
-/* Returns true if the minimum shelf life cannot be read. */
-static bool is_too_old(struct cli *cli, const hf_v1_unverified_stock *level, int64_t expires_ms)
-{
-    const hf_stock_key key = {.sku = level->sku, .warehouse = level->warehouse};
-    const hf_v1_batch_get_stock_request query = {
-        .size = sizeof query, .keys = &key, .keys_count = 1};
-    hf_v1_batch_get_stock_response *levels;
-    hf_verdict verdict = CLI_CALL(cli, hf_v1_batch_get_stock(cli->client, &query, NULL, &levels));
-    const hf_v1_stock *stock =
-        verdict == HF_OK && levels->stocks_count == 1 ? levels->stocks[0]->stock : NULL;
-    bool is_old = stock == NULL || expires_ms - stock->min_shelf_life_ms <= clock_wall_ms();
-    hf_free(levels);
-    return is_old;
-}
-
-static void note_dates(void *context, const hf_v1_unverified_stock *level)
-{
-    const struct date_change *change = context;
-    if (level->sellable > 0 &&
-        (change->expires_ms == 0 || is_too_old(change->cli, level, change->expires_ms))) {
-        cli_note(change->cli,
-                 "warning: %s is unverified in warehouse %" PRIu32 ", so units that are now too "
-                 "old may stay on sale. Count it by lot, even if the date check does not list it",
-                 level->sku, level->warehouse);
+    if (level->sellable > 0) {
+        buffer_append(keys, &(hf_stock_key){.warehouse = level->warehouse}, sizeof(hf_stock_key));
     }
+}
+
+/* Also warns about a stock level whose minimum shelf life cannot be read. */
+static void note_dates(struct cli *cli, const hf_stock_key *keys, size_t count, int64_t expires_ms)
+{
+    hf_stock_list *levels = nullptr;
+    bool is_read = expires_ms != 0 && CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, nullptr,
+                                                                  &levels)) == HF_OK;
+    for (size_t i = 0; i < count; i++) {
+        if (!is_read || levels->items[i].verdict != HF_OK ||
+            expires_ms - hf_stock_message_at(levels, i)->min_shelf_life_ms <= clock_wall_ms()) {
+            cli_note(
+                cli,
+                "warning: %s is unverified in warehouse %" PRIu32 ", so units that are now too "
+                "old may stay on sale. Count it by lot, even if the date check does not list it",
+                keys[i].sku, keys[i].warehouse);
+        }
+    }
+    hf_free(levels);
 }
 
 void note_unverified_after_date_change(struct cli *cli, const char *sku, uint32_t warehouse,
@@ -137,5 +120,15 @@ void note_unverified_after_date_change(struct cli *cli, const char *sku, uint32_
 {
     const hf_v1_list_unverified_stock_request query = {
         .size = sizeof query, .sku = sku, .warehouse = warehouse};
-    (void)visit_unverified(cli, query, note_dates, &(struct date_change){cli, expires_ms});
+    struct buffer found = {};
+    (void)visit_unverified(cli, query, add_sellable, &found);
+    hf_stock_key *keys = (void *)found.data;
+    size_t count = found.len / sizeof *keys;
+    for (size_t i = 0; i < count; i++) {
+        keys[i].sku = sku;
+    }
+    for (size_t first = 0; first < count; first += LIMIT_QUERY_ITEMS) {
+        note_dates(cli, keys + first, MIN(count - first, LIMIT_QUERY_ITEMS), expires_ms);
+    }
+    buffer_free(&found);
 }

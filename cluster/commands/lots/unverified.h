@@ -27,7 +27,4 @@ void note_unverified_in_recall(struct cli *cli, const char *sku, uint32_t wareho
 void note_unverified_after_date_change(struct cli *cli, const char *sku, uint32_t warehouse,
                                        int64_t expires_ms);
 
-/* Returns true if the stock level is unverified, or if the read fails. */
-bool may_be_unverified(struct cli *cli, const char *sku, uint32_t warehouse);
-
 #endif

@@ -1,15 +1,18 @@
 /*
  * transit_history.c - see transit_history.h.
  *
- * One scan of the history serves all lines. It also returns the rows of unrelated SKUs, which can
+ * A transfer's rows are at its two ends, unless units were received in another warehouse. For such
+ * lines, one scan of the history serves all. It also returns the rows of unrelated SKUs, which can
  * be millions if a transfer is old. The scan therefore ends once it has cost about as much as a
  * call for each SKU, and the SKUs that it has not reached are read in that way.
  */
 #include "transit_history.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "base/limits.h"
+#include "cli/level_reads.h"
 #include "cli/pages.h"
 #include "files/stock_keys.h"
 
@@ -191,13 +194,12 @@ static size_t end_of_sku(struct transit_line *const *lines, size_t count, size_t
     return end;
 }
 
-static hf_verdict read_lines(struct transit_history *history, struct transit_line **lines,
-                             size_t count)
+static hf_verdict read_all_warehouses(struct transit_history *history, struct transit_line **lines,
+                                      size_t count)
 {
     struct line_scan all = {.history = history, .lines = lines, .count = count};
     hf_verdict verdict = HF_OK;
     size_t skus = 0;
-    qsort((void *)lines, count, sizeof(void *), compare_lines);
     for (size_t i = 0; i < count; i = end_of_sku(lines, count, i)) {
         skus++;
     }
@@ -211,6 +213,49 @@ static hf_verdict read_lines(struct transit_history *history, struct transit_lin
         i += one.count;
     }
     return verdict;
+}
+
+static void visit_end(void *scan, uint32_t, const hf_v1_history_row *row)
+{
+    scan_row(scan, row);
+}
+
+static hf_verdict read_ends(struct transit_history *history, struct transit_line **lines,
+                            size_t count)
+{
+    struct line_scan scan = {.history = history, .lines = lines, .count = count};
+    const hf_v1_list_history_request range = begin_scan(&scan, nullptr);
+    struct level_read read = {.cli = history->cli, .options = &history->cli->reading.options};
+    for (uint32_t i = 0; i < history->ends.count; i++) {
+        const hf_stock_key end = stock_keys_at(&history->ends, i);
+        stock_keys_add(&read.levels, bytes_of_string(end.sku), end.warehouse);
+    }
+    hf_verdict verdict =
+        level_read_history(&read, range.since_ms, range.until_ms, visit_end, &scan);
+    if (verdict != HF_OK) {
+        history->message = memory_strdup(read.failure.text);
+    }
+    history->purged_ms = MAX(history->purged_ms, read.incomplete_until_ms);
+    level_read_free(&read);
+    return verdict;
+}
+
+/* Overwrites the array `lines`. */
+static hf_verdict read_lines(struct transit_history *history, struct transit_line **lines,
+                             size_t count)
+{
+    if (count == 0) {
+        return HF_OK;
+    }
+    qsort((void *)lines, count, sizeof(void *), compare_lines);
+    hf_verdict verdict = read_ends(history, lines, count);
+    size_t lacking = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (lines[i]->arrivals_read != lines[i]->arrived) {
+            lines[lacking++] = lines[i];
+        }
+    }
+    return verdict == HF_OK ? read_all_warehouses(history, lines, lacking) : verdict;
 }
 
 /* A scan silently omits the stock levels that the user may not read, and a transfer is visible from

@@ -14,8 +14,6 @@
  * needed only if PutLot has created many spellings on purpose. */
 enum { MAX_SEEKS = 8 * LIMIT_LOT_BYTES, MAX_RECALL_SEEKS = 32 * LIMIT_LOT_BYTES };
 
-static const char SEPARATORS[] = " -_./";
-
 struct spelling_search {
     struct ledger *ledger;
     struct bytes sku;
@@ -68,7 +66,7 @@ static bool continue_with_separator(struct spelling_search *search, size_t match
     if (!search->is_for_recalls) {
         return (matched == 0 || matched == search->stem.len) && continue_with(search, ' ', matched);
     }
-    for (const char *separator = SEPARATORS; *separator != '\0'; separator++) {
+    for (const char *separator = LOT_NAME_SEPARATORS; *separator != '\0'; separator++) {
         if (continue_with(search, *separator, matched)) {
             return true;
         }
@@ -95,25 +93,9 @@ static bool complete_name(struct spelling_search *search, size_t matched)
            (is_letter && continue_with(search, byte ^ CASE_BIT, matched + 1));
 }
 
-/* Returns the name in lower case and without separators. The result points into `plain`. */
-static struct bytes plain_name(struct bytes name, struct lot_name *plain)
-{
-    plain->len = 0;
-    for (size_t i = 0; i < name.len && i < sizeof plain->text; i++) {
-        int byte = name.data[i];
-        if (strchr(SEPARATORS, byte) == NULL) {
-            plain->text[plain->len++] =
-                (char)(byte >= 'A' && byte <= 'Z' ? byte - 'A' + 'a' : byte);
-        }
-    }
-    return bytes_of(plain->text, plain->len);
-}
-
 static bool find_spelling(struct spelling_search search)
 {
-    while (search.stem.len != 0 && (search.stem.data[0] == '0' || search.stem.data[0] == ' ')) {
-        search.stem = bytes_of(search.stem.data + 1, search.stem.len - 1);
-    }
+    search.stem = lot_name_stem(search.stem);
     search.name->len = 0;
     return complete_name(&search, 0);
 }
@@ -136,7 +118,7 @@ bool ledger_find_recalled_spelling(struct ledger *ledger, struct bytes sku, stru
     return find_spelling((struct spelling_search){.ledger = ledger,
                                                   .sku = sku,
                                                   .lot = lot,
-                                                  .stem = plain_name(lot, &plain),
+                                                  .stem = lot_name_plain(lot, &plain),
                                                   .name = recalled,
                                                   .seeks_left = MAX_RECALL_SEEKS,
                                                   .is_for_recalls = true});
@@ -197,15 +179,12 @@ void ledger_check_lot_spelling(struct ledger *ledger, struct stock_key level,
 void ledger_note_lot_gain(struct ledger *ledger, const struct level_lots *lots,
                           const struct level_lot *lot, bool is_approved)
 {
-    struct lot_name ours;
-    struct lot_name theirs;
     if (!ledger_has(ledger, FEATURE_SAFE_LOTS) || lot_is_blocked(ledger, lots, lot)) {
         return;
     }
-    const struct bytes name = plain_name(lot->balance.lot, &ours);
     for (const struct level_lot *other = lots->first; other != NULL; other = other->next) {
         if (lot_is_blocked(ledger, lots, other) &&
-            (is_approved || bytes_equal(name, plain_name(other->balance.lot, &theirs)))) {
+            (is_approved || lot_names_match(lot->balance.lot, other->balance.lot))) {
             ledger_note_lots(ledger, LOT_NOTE_LIKE_BLOCKED);
             return;
         }

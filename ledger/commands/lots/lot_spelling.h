@@ -10,12 +10,8 @@
 #ifndef LEDGER_COMMANDS_LOTS_LOT_SPELLING_H
 #define LEDGER_COMMANDS_LOTS_LOT_SPELLING_H
 
+#include "base/lot_names.h"
 #include "commands/lots/level_lots.h"
-
-struct lot_name {
-    char text[LIMIT_LOT_BYTES];
-    size_t len;
-};
 
 static inline bool lot_name_is_padded(struct bytes lot)
 {

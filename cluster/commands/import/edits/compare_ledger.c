@@ -6,6 +6,8 @@
 #include "basis.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
+#include "commands/import/lots/lot_records.h"
+#include "commands/import/predict/predict_lots.h"
 #include "commands/import/stock_file/exported_rows.h"
 #include "commands/import/stock_file/unsellable.h"
 #include "edits.h"
@@ -102,14 +104,14 @@ static const char *describe_fault(enum exported_fault fault)
            "and version";
 }
 
-/* `stock` is NULL if the stock level does not exist. */
-static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *stock)
+/* Returns true if the row's edits are to be merged. `stock` is NULL if the stock level does not
+ * exist. */
+static bool classify_row(struct comparison *run, size_t number, const hf_v1_stock *stock)
 {
-    const struct noted_level level = {run->import, run->list, number, run->refused};
     struct stock_row *row = stock_list_row(run->list, number);
     const struct exported_level *exported = stock_list_exported(run->list, row);
     if (exported == NULL) {
-        return true;
+        return false;
     }
     bool is_seed = (stock == NULL || row->is_created) && exported->fault < EXPORTED_ALTERED_SKU;
     if (is_seed && !exported_edits_only_available(exported)) {
@@ -118,7 +120,7 @@ static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *
         row->reactivates =
             exported->fault == EXPORTED_INTACT && !row->retired && !run->list->is_feed;
         keep_recalls(&run->list->lots, row->lots);
-        return true;
+        return false;
     }
     run->has_merged_rows = true;
     bool has_fault = exported->fault != EXPORTED_INTACT && !is_seed;
@@ -128,19 +130,39 @@ static bool merge_row(struct comparison *run, size_t number, const hf_v1_stock *
                              has_fault ? describe_fault(exported->fault)
                                        : "has an edited cell in the column available, which is "
                                          "computed; edit the column on_hand instead");
-        return true;
+        return false;
     }
     if (exported->created_at_ms != stock->created_at_ms && row->on_hand == exported->on_hand &&
         row->on_hand != stock->on_hand) {
         noted_rows_add_line(&run->foreign, row->line);
     }
-    if (!edits_merge(level, stock)) {
-        return false;
-    }
-    if (!run->list->is_feed && !stock_row_is_settled(row)) {
-        basis_record(run->list, row, stock);
-    }
     return true;
+}
+
+static const hf_v1_stock *stock_at(const hf_stock_list *levels, size_t at)
+{
+    return levels->items[at].verdict == HF_OK ? hf_stock_message_at(levels, at) : nullptr;
+}
+
+static bool merge_batch(struct comparison *run, size_t first, const hf_stock_list *levels)
+{
+    struct edited_level *edited = memory_alloc(levels->count * sizeof *edited);
+    size_t count = 0;
+    for (size_t i = 0; i < levels->count; i++) {
+        if (classify_row(run, first + i, stock_at(levels, i))) {
+            edited[count++] = (struct edited_level){
+                {run->import, run->list, first + i, run->refused}, stock_at(levels, i)};
+        }
+    }
+    bool good = edits_merge(run->import->cli, edited, count);
+    for (size_t i = 0; good && i < count; i++) {
+        struct stock_row *row = stock_list_row(run->list, edited[i].level.row);
+        if (!run->list->is_feed && !stock_row_is_settled(row)) {
+            basis_record(run->list, row, edited[i].stock);
+        }
+    }
+    free(edited);
+    return good;
 }
 
 static void refuse_unsellable(struct comparison *run, size_t number)
@@ -150,55 +172,93 @@ static void refuse_unsellable(struct comparison *run, size_t number)
                          run->list->is_feed ? run->refused : &run->stops);
 }
 
-/* Repeats the check with the stock level at the feed's time, when units that have since been
- * written off or repaired were still withheld. Returns false after reporting a failed call. */
-static bool check_feed_row(struct comparison *run, size_t number, const hf_v1_stock *stock)
-{
-    struct stock_row *row = stock_list_row(run->list, number);
-    struct later_changes later = {.is_optional = true};
-    bool good =
-        stock->updated_at_ms <= row->as_of_ms ||
-        later_changes_read(&later, run->import->cli, stock, row->as_of_ms, stock->last_index);
-    hf_v1_stock past = *stock;
-    past.damaged -= later.damaged;
-    past.inspection -= later.inspection;
-    past.blocked -= later.blocked;
-    bool is_gain = false;
-    if (good && unsellable_would_sell(run->import, run->list, row, &past)) {
-        good = feed_gain_find(run->import, run->list, number, stock, &later, &is_gain);
-        row->sells_unsellable = !is_gain;
-    }
-    if (is_gain) {
-        refuse_unsellable(run, number);
-    }
-    later_changes_free(&later);
-    return good;
-}
-
-/* Returns false after reporting a failed call. */
+/* Returns true if a feed's row needs another check, with the stock level at the feed's time. Units
+ * that have since been written off or repaired were still withheld then. */
 static bool check_unsellable(struct comparison *run, size_t number, const hf_v1_stock *stock)
 {
     const struct stock_row *row = stock_list_row(run->list, number);
     if (row->lacks_quantity || row->is_refused ||
         !unsellable_would_sell(run->import, run->list, row, row->is_created ? NULL : stock)) {
-        return true;
+        return false;
     }
     if (run->list->is_feed && stock != NULL) {
-        return check_feed_row(run, number, stock);
+        return true;
     }
     refuse_unsellable(run, number);
+    return false;
+}
+
+static bool would_have_sold(const struct comparison *run, const struct stock_row *row,
+                            const hf_v1_stock *stock, const struct later_changes *later)
+{
+    hf_v1_stock past = *stock;
+    past.damaged -= later->damaged;
+    past.inspection -= later->inspection;
+    past.blocked -= later->blocked;
+    return unsellable_would_sell(run->import, run->list, row, &past);
+}
+
+static bool sells_unsellable(const void *list, size_t row)
+{
+    return stock_list_row(list, row)->sells_unsellable;
+}
+
+/* Refuses the rows with sells_unsellable that would certainly put more units on sale. */
+static bool refuse_gains(struct comparison *run, size_t first, const hf_stock_list *levels,
+                         const struct later_changes *later)
+{
+    struct import dry_run = *run->import;
+    dry_run.dry_run = true; /* only a dry run finds the recall of a lot that is new to the level */
+    if (!lot_records_read_known(dry_run.cli, &run->list->lots)) {
+        return false;
+    }
+    struct lot_prediction *lots =
+        predict_lots(&dry_run, run->list, first, levels, sells_unsellable, run->list);
+    if (lots == nullptr) {
+        return false;
+    }
+    for (size_t i = 0; i < levels->count; i++) {
+        struct stock_row *row = stock_list_row(run->list, first + i);
+        if (row->sells_unsellable &&
+            feed_gain_is_certain(run->import, row, stock_at(levels, i), &later[i], &lots[i])) {
+            row->sells_unsellable = false;
+            refuse_unsellable(run, first + i);
+        }
+    }
+    free(lots);
     return true;
+}
+
+/* Returns false after reporting a failed call. */
+static bool check_batch(struct comparison *run, size_t first, const hf_stock_list *levels)
+{
+    struct later_changes *later = memory_zalloc(levels->count * sizeof *later);
+    for (size_t i = 0; i < levels->count; i++) {
+        const hf_v1_stock *stock = stock_at(levels, i);
+        struct stock_row *row = stock_list_row(run->list, first + i);
+        row->sells_unsellable = check_unsellable(run, first + i, stock);
+        if (row->sells_unsellable && stock->updated_at_ms > row->as_of_ms) {
+            later[i] = (struct later_changes){
+                .stock = stock, .as_of_ms = row->as_of_ms, .read_index = stock->last_index};
+        }
+    }
+    bool good = later_changes_read(later, levels->count, run->import->cli);
+    bool is_any_sold = false;
+    for (size_t i = 0; good && i < levels->count; i++) {
+        struct stock_row *row = stock_list_row(run->list, first + i);
+        row->sells_unsellable =
+            row->sells_unsellable && would_have_sold(run, row, stock_at(levels, i), &later[i]);
+        is_any_sold = is_any_sold || row->sells_unsellable;
+    }
+    good = good && (!is_any_sold || refuse_gains(run, first, levels, later));
+    later_changes_free(later, levels->count);
+    return good;
 }
 
 static bool compare_batch(void *user, size_t first, const hf_stock_list *levels)
 {
-    bool good = find_seeded_levels(user, first, levels);
-    for (size_t i = 0; good && i < levels->count; i++) {
-        bool exists = levels->items[i].verdict == HF_OK;
-        const hf_v1_stock *stock = exists ? hf_stock_message_at(levels, i) : NULL;
-        good = merge_row(user, first + i, stock) && check_unsellable(user, first + i, stock);
-    }
-    return good;
+    return find_seeded_levels(user, first, levels) && merge_batch(user, first, levels) &&
+           check_batch(user, first, levels);
 }
 
 /* An export often seeds an empty ledger, in which there is nothing to look up. */
@@ -212,11 +272,11 @@ static bool compare_wanted_rows(struct comparison *run, const bool *wanted)
     if (!is_empty) {
         return stock_list_look_up(run->list, cli, wanted, compare_batch, run);
     }
-    bool good = true;
-    for (size_t i = 0; good && i < stock_list_count(run->list); i++) {
-        good = merge_row(run, i, NULL) && check_unsellable(run, i, NULL);
+    for (size_t i = 0; i < stock_list_count(run->list); i++) {
+        classify_row(run, i, NULL);
+        check_unsellable(run, i, NULL);
     }
-    return good;
+    return true;
 }
 
 /* Reads only the batches that have a row to compare. */

@@ -2,8 +2,8 @@
 #include "edits.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
-#include "commands/import/lots/lot_reads.h"
 #include "later_changes.h"
 
 #define EXPORT_AGAIN "export it again, and repeat the edit"
@@ -15,8 +15,9 @@ struct merge {
     const struct exported_level *exported;
     const hf_v1_stock *stock;
     const struct lot_rows *lots;
-    const hf_v1_list_lot_stock_response *ledger_lots; /* NULL if the stock level has none */
-    struct later_changes later;                       /* empty unless the file is a feed */
+    bool reads_lots;
+    struct level_lot_rows ledger_lots; /* if reads_lots is set */
+    struct later_changes *later;       /* empty unless the file is a feed */
 };
 
 #define LIST_EDIT(merge, ...)                                                                      \
@@ -58,12 +59,12 @@ static const char *lot_of(const struct merge *merge, const struct lot_share *sha
 
 static int64_t present_units(const struct merge *merge, const char *lot)
 {
-    if (merge->ledger_lots == NULL) {
+    if (!merge->reads_lots) {
         return lot[0] == '\0' ? merge->stock->on_hand : 0;
     }
-    for (size_t i = 0; i < merge->ledger_lots->count; i++) {
-        if (strcmp(merge->ledger_lots->items[i]->lot, lot) == 0) {
-            return merge->ledger_lots->items[i]->quantity;
+    for (size_t i = 0; i < merge->ledger_lots.count; i++) {
+        if (strcmp(merge->ledger_lots.items[i]->lot, lot) == 0) {
+            return merge->ledger_lots.items[i]->quantity;
         }
     }
     return 0;
@@ -75,11 +76,12 @@ static bool keep_unedited_lots(const struct merge *merge)
 {
     struct lot_rows *lots = (struct lot_rows *)merge->lots;
     struct stock_row *row = merge->row;
-    for (size_t i = 0; merge->ledger_lots != NULL && i < merge->ledger_lots->count; i++) {
-        lot_rows_include(lots, &row->lots, merge->stock->sku, merge->ledger_lots->items[i]->lot);
+    for (size_t i = 0; i < merge->ledger_lots.count; i++) {
+        lot_rows_include(lots, &row->lots, merge->stock->sku, merge->ledger_lots.items[i]->lot);
     }
-    for (uint32_t i = 0; i < merge->later.lots.count; i++) {
-        lot_rows_include(lots, &row->lots, merge->stock->sku, id_table_text(&merge->later.lots, i));
+    for (uint32_t i = 0; i < merge->later->lots.count; i++) {
+        lot_rows_include(lots, &row->lots, merge->stock->sku,
+                         id_table_text(&merge->later->lots, i));
     }
     lot_rows_include(lots, &row->lots, merge->stock->sku, "");
     bool is_valid = true;
@@ -88,7 +90,7 @@ static bool keep_unedited_lots(const struct merge *merge)
          share = lot_rows_share(lots, share->next)) {
         if (share->quantity == share->exported) {
             const char *lot = lot_of(merge, share);
-            share->quantity = present_units(merge, lot) - later_changes_of_lot(&merge->later, lot);
+            share->quantity = present_units(merge, lot) - later_changes_of_lot(merge->later, lot);
         }
         is_valid = is_valid && share->quantity >= 0;
         row->on_hand += share->quantity;
@@ -176,7 +178,7 @@ static bool keep_unedited_quantities(const struct merge *merge)
     if (merge->lots->columns.is_by_lot) {
         is_valid = keep_unedited_lots(merge);
     } else if (row->on_hand == merge->exported->on_hand) {
-        row->on_hand = merge->stock->on_hand - merge->later.total;
+        row->on_hand = merge->stock->on_hand - merge->later->total;
         is_valid = row->on_hand >= 0;
     }
     if (!is_valid) {
@@ -185,6 +187,13 @@ static bool keep_unedited_quantities(const struct merge *merge)
                   "count the whole stock level instead");
     }
     return is_valid;
+}
+
+/* Without rows, the lots have no log index of their own, up to which later changes would count. */
+static bool was_emptied_meanwhile(const struct merge *merge)
+{
+    return merge->reads_lots && merge->ledger_lots.count == 0 &&
+           (merge->stock->on_hand != 0 || merge->stock->unassigned != 0);
 }
 
 /* Returns true if the row's SetStock is to be sent. */
@@ -199,6 +208,9 @@ static bool merge_quantities(const struct merge *merge)
                          "lot, with 0 units if it is gone");
     } else if (edit == EDIT_NONE || (edit == EDIT_PRESENT && !is_feed(merge))) {
         return false;
+    } else if (is_feed(merge) && was_emptied_meanwhile(merge)) {
+        row->has_listed_edit = true;
+        edits_note_concurrent_change(merge->level);
     } else if (is_feed(merge)) {
         return keep_unedited_quantities(merge);
     } else if (row->retired && !stock->retired && !exported->retired) {
@@ -249,47 +261,80 @@ static bool has_edited_lot(const struct merge *merge)
     return share != NULL;
 }
 
-/* Returns false after reporting a failed call. */
-static bool read_later_changes(struct merge *merge)
+static struct merge begin_merge(struct edited_level edited, struct later_changes *later)
+{
+    const struct stock_list *list = edited.level.list;
+    struct stock_row *row = stock_list_row(list, edited.level.row);
+    const struct exported_level *exported = stock_list_exported(list, row);
+    struct merge merge = {.level = edited.level,
+                          .row = row,
+                          .exported = exported,
+                          .stock = edited.stock,
+                          .lots = &list->lots,
+                          .later = later};
+    row->is_merged = true;
+    row->reactivates = exported->retired && !row->retired && !list->is_feed;
+    row->is_observed = edited.stock->observed_at_ms == row->as_of_ms;
+    drop_unedited_marks(&merge);
+    merge.reads_lots =
+        list->lots.columns.is_by_lot && edited.stock->has_lots &&
+        (has_edited_lot(&merge) || exported->has_edited_marks || row->retired != exported->retired);
+    return merge;
+}
+
+static void request_later_changes(const struct merge *merge)
 {
     const struct stock_row *row = merge->row;
     bool keeps_some = merge->lots->columns.is_by_lot || row->on_hand == merge->exported->on_hand;
-    if (!is_feed(merge) || !keeps_some || compare_quantities(merge) == EDIT_NONE) {
-        return true;
+    if (is_feed(merge) && keeps_some && compare_quantities(merge) != EDIT_NONE) {
+        merge->later->stock = merge->stock;
+        merge->later->as_of_ms = row->as_of_ms;
+        merge->later->read_index =
+            merge->ledger_lots.count > 0 ? merge->ledger_lots.log_index : merge->stock->last_index;
     }
-    return later_changes_read(&merge->later, merge->level.import->cli, merge->stock, row->as_of_ms,
-                              merge->ledger_lots != NULL ? merge->ledger_lots->log_index
-                                                         : merge->stock->last_index);
 }
 
-bool edits_merge(struct noted_level level, const hf_v1_stock *stock)
+static void end_merge(const struct merge *merge)
 {
-    struct stock_row *row = stock_list_row(level.list, level.row);
-    const struct exported_level *exported = stock_list_exported(level.list, row);
-    struct merge merge = {level, row, exported, stock, &level.list->lots, NULL, {.total = 0}};
-    row->is_merged = true;
-    row->reactivates = exported->retired && !row->retired && !level.list->is_feed;
-    row->is_observed = stock->observed_at_ms == row->as_of_ms;
-    drop_unedited_marks(&merge);
-    hf_v1_list_lot_stock_response *ledger_lots = NULL;
-    if (merge.lots->columns.is_by_lot && stock->has_lots &&
-        (has_edited_lot(&merge) || exported->has_edited_marks ||
-         row->retired != exported->retired)) {
-        merge.ledger_lots = ledger_lots = read_level_lots(level.import->cli, stock, NULL);
-        if (ledger_lots == NULL) {
-            return false;
-        }
-    }
-    bool good = read_later_changes(&merge);
-    row->lacks_quantity = !good || !merge_quantities(&merge);
+    struct stock_row *row = merge->row;
+    row->lacks_quantity = !merge_quantities(merge);
     row->retired = false;
-    hf_free(ledger_lots);
-    later_changes_free(&merge.later);
 #define MERGE_POLICY(name)                                                                         \
-    merge_policy(&merge, #name, &row->policy.name, exported->policy.name, stock->name)
+    merge_policy(merge, #name, &row->policy.name, merge->exported->policy.name, merge->stock->name)
     MERGE_POLICY(low_stock_threshold);
     MERGE_POLICY(safety_stock);
     MERGE_POLICY(backorder_limit);
 #undef MERGE_POLICY
+}
+
+bool edits_merge(struct cli *cli, const struct edited_level *levels, size_t count)
+{
+    if (count == 0) {
+        return true;
+    }
+    struct merge *merges = memory_alloc(count * sizeof *merges);
+    struct later_changes *later = memory_zalloc(count * sizeof *later);
+    struct level_read read = {.cli = cli};
+    for (size_t i = 0; i < count; i++) {
+        const hf_v1_stock *stock = levels[i].stock;
+        merges[i] = begin_merge(levels[i], &later[i]);
+        if (merges[i].reads_lots) {
+            stock_keys_add(&read.levels, bytes_of_string(stock->sku), stock->warehouse);
+        }
+    }
+    bool good = level_read_accept(&read, level_read_lots(&read));
+    for (size_t i = 0; good && i < count; i++) {
+        if (merges[i].reads_lots) {
+            merges[i].ledger_lots = level_read_lots_of(&read, merges[i].stock);
+        }
+        request_later_changes(&merges[i]);
+    }
+    good = good && later_changes_read(later, count, cli);
+    for (size_t i = 0; good && i < count; i++) {
+        end_merge(&merges[i]);
+    }
+    level_read_free(&read);
+    later_changes_free(later, count);
+    free(merges);
     return good;
 }

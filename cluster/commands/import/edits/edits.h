@@ -14,9 +14,13 @@
 
 #include "commands/import/level_notes.h"
 
-/* Reduces a row with intact exported values. `level.notes` receives the edits that are not applied.
- * Returns false after reporting a failed call. */
-bool edits_merge(struct noted_level level, const hf_v1_stock *stock);
+struct edited_level {
+    struct noted_level level; /* `notes` receives the edits that are not applied */
+    const hf_v1_stock *stock;
+};
+
+/* Reduces rows with intact exported values. Returns false after reporting a failed call. */
+[[nodiscard]] bool edits_merge(struct cli *cli, const struct edited_level *levels, size_t count);
 
 /* Lists an edited quantity that the ledger has refused, because it has changed meanwhile. */
 void edits_note_changed_quantity(struct noted_level level, int64_t on_hand);

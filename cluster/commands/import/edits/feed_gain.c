@@ -1,8 +1,6 @@
 /* feed_gain.c - see feed_gain.h. */
 #include "feed_gain.h"
 
-#include "commands/import/predict/predict_lots.h"
-
 static int64_t positive_part(int64_t number)
 {
     return number > 0 ? number : 0;
@@ -33,24 +31,17 @@ static int64_t withheld_by_policy(struct import_policy policy, const hf_v1_stock
            positive_part(stock->backorder_limit - backorder_limit);
 }
 
-bool feed_gain_find(const struct import *import, const struct stock_list *list, size_t number,
-                    const hf_v1_stock *stock, const struct later_changes *later, bool *is_certain)
+bool feed_gain_is_certain(const struct import *import, const struct stock_row *row,
+                          const hf_v1_stock *stock, const struct later_changes *later,
+                          const struct lot_prediction *lots)
 {
-    const struct stock_row *row = stock_list_row(list, number);
-    struct import dry_run = *import;
-    struct lot_prediction lots;
-    dry_run.dry_run = true; /* only a dry run finds the recall of a lot that is new to the level */
-    if (!predict_lots(&dry_run, list, number, stock, &lots)) {
-        return false;
-    }
     int64_t past = stock->on_hand - stock->shortfall - later->total;
     int64_t gain = row->on_hand + added_orders(&import->net, stock, later) - past -
                    added_marks(row->damaged, stock->damaged - later->damaged) -
                    added_marks(row->inspection, stock->inspection - later->inspection) -
                    withheld_by_policy(row->policy, stock);
-    if (lots.is_by_lot) {
-        gain += lots.kept - lots.blocked + stock->blocked - positive_part(later->blocked);
+    if (lots->is_by_lot) {
+        gain += lots->kept - lots->blocked + stock->blocked - positive_part(later->blocked);
     }
-    *is_certain = gain > 0 && !later->is_unknown;
-    return true;
+    return gain > 0;
 }

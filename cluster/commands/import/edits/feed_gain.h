@@ -7,13 +7,14 @@
 #ifndef CLUSTER_FEED_GAIN_H
 #define CLUSTER_FEED_GAIN_H
 
+#include "commands/import/rules/predict_level.h"
 #include "commands/import/stock_list.h"
 #include "later_changes.h"
 
-/* Sets *is_certain if the row would leave more on sale, even if all that is unknown lowers the
- * result. `later` has the movements since the row's time. Returns false after reporting a failed
- * call. */
-bool feed_gain_find(const struct import *import, const struct stock_list *list, size_t number,
-                    const hf_v1_stock *stock, const struct later_changes *later, bool *is_certain);
+/* Returns true if the row would leave more on sale, even if all that is unknown lowers the result.
+ * `later` has the movements since the row's time, and `lots` is a dry run's prediction. */
+bool feed_gain_is_certain(const struct import *import, const struct stock_row *row,
+                          const hf_v1_stock *stock, const struct later_changes *later,
+                          const struct lot_prediction *lots);
 
 #endif

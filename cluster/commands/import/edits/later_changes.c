@@ -1,7 +1,8 @@
 /* later_changes.c - see later_changes.h. */
 #include "later_changes.h"
 
-#include "base/limits.h"
+#include <stdlib.h>
+#include <sys/param.h>
 
 static int64_t *units_at(const struct later_changes *changes, uint32_t number)
 {
@@ -11,7 +12,7 @@ static int64_t *units_at(const struct later_changes *changes, uint32_t number)
 static bool is_later_movement(const hf_v1_history_row *row, int64_t as_of_ms)
 {
     return row->op != HF_OP_SET && row->op != HF_OP_COUNT && row->op != HF_OP_CORRECTION &&
-           row->op != HF_OP_BLOCKED_SALE &&
+           row->op != HF_OP_BLOCKED_SALE && row->time_ms >= as_of_ms &&
            (row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms) > as_of_ms;
 }
 
@@ -34,38 +35,32 @@ static void add_row(struct later_changes *changes, const hf_v1_history_row *row)
     }
 }
 
-bool later_changes_read(struct later_changes *changes, struct cli *cli, const hf_v1_stock *stock,
-                        int64_t as_of_ms, uint64_t read_index)
+static void visit_row(void *by_level, uint32_t level, const hf_v1_history_row *row)
 {
-    hf_v1_list_history_request list = {.size = sizeof list,
-                                       .sku = stock->sku,
-                                       .warehouse = stock->warehouse,
-                                       .page_size = LIMIT_PAGE_ROWS,
-                                       .since_ms = as_of_ms};
-    hf_v1_list_history_response *page = NULL;
-    do {
-        hf_v1_list_history_response *previous = page; /* owns the page token */
-        hf_verdict verdict = CLI_CALL(cli, hf_v1_list_history(cli->client, &list, NULL, &page));
-        hf_free(previous);
-        if (verdict == HF_DENIED && changes->is_optional) {
-            changes->is_unknown = true;
-            break;
+    struct later_changes *changes = ((struct later_changes **)by_level)[level];
+    if (row->log_index <= changes->read_index && is_later_movement(row, changes->as_of_ms)) {
+        add_row(changes, row);
+    }
+}
+
+bool later_changes_read(struct later_changes *all, size_t count, struct cli *cli)
+{
+    struct level_read read = {.cli = cli};
+    struct later_changes **by_level = (struct later_changes **)memory_alloc(count * sizeof(void *));
+    int64_t since_ms = INT64_MAX;
+    for (size_t i = 0; i < count; i++) {
+        const hf_v1_stock *stock = all[i].stock;
+        if (stock != nullptr) {
+            by_level[stock_keys_add(&read.levels, bytes_of_string(stock->sku), stock->warehouse)] =
+                &all[i];
+            since_ms = MIN(since_ms, all[i].as_of_ms);
         }
-        if (verdict != HF_OK) {
-            cli_fail_call(cli, verdict, page->message, NULL);
-            hf_free(page);
-            return false;
-        }
-        for (size_t i = 0; i < page->count; i++) {
-            const hf_v1_history_row *row = page->items[i];
-            if (row->log_index <= read_index && is_later_movement(row, as_of_ms)) {
-                add_row(changes, row);
-            }
-        }
-        list.page_token = page->next_page_token;
-    } while (list.page_token[0] != '\0');
-    hf_free(page);
-    return true;
+    }
+    bool is_read = level_read_accept(
+        &read, level_read_history(&read, since_ms, 0, visit_row, (void *)by_level));
+    free((void *)by_level);
+    level_read_free(&read);
+    return is_read;
 }
 
 int64_t later_changes_of_lot(const struct later_changes *changes, const char *lot)
@@ -78,8 +73,11 @@ int64_t later_changes_of_lot(const struct later_changes *changes, const char *lo
                                                                         : 0;
 }
 
-void later_changes_free(struct later_changes *changes)
+void later_changes_free(struct later_changes *all, size_t count)
 {
-    id_table_free(&changes->lots);
-    buffer_free(&changes->units);
+    for (size_t i = 0; i < count; i++) {
+        id_table_free(&all[i].lots);
+        buffer_free(&all[i].units);
+    }
+    free(all);
 }

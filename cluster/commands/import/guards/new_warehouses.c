@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "cli/ordered_send.h"
 #include "cli/pages.h"
 #include "cli/warehouse_names.h"
 
@@ -61,24 +62,36 @@ bool new_warehouses_add(struct new_warehouses *list, struct cli *cli, const char
     return true;
 }
 
+struct creation {
+    const struct new_warehouses *list;
+    struct cli *cli;
+};
+
+static bool handle_result(void *user, size_t item, const hf_result *result)
+{
+    const struct creation *creation = user;
+    if (result->verdict < 0) {
+        cli_fail_call(creation->cli, result->verdict, result->message, result);
+    } else if (result->verdict != HF_OK) {
+        cli_fail(creation->cli, EXIT_CODE_REFUSED, "cannot create the warehouse %s: %s",
+                 id_table_text(&creation->list->names, (uint32_t)item), result->message);
+    }
+    return result->verdict == HF_OK;
+}
+
 bool new_warehouses_create(const struct new_warehouses *list, struct cli *cli, bool is_dry_run)
 {
+    struct buffer puts = {};
     for (uint32_t i = 0; i < list->names.count && !is_dry_run; i++) {
         hf_request put = HF_REQUEST(HF_PUT_WAREHOUSE);
-        hf_result *result;
         put.command.warehouse = list->highest_used + 1 + i;
         put.name = id_table_text(&list->names, i);
-        hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, &put, NULL, &result));
-        if (verdict < 0) {
-            cli_fail_call(cli, verdict, result->message, result);
-        } else if (verdict != HF_OK) {
-            cli_fail(cli, EXIT_CODE_REFUSED, "cannot create the warehouse %s: %s", put.name,
-                     result->message);
-        }
-        hf_free(result);
-        if (verdict != HF_OK) {
-            return false;
-        }
+        buffer_append(&puts, &put, sizeof put);
+    }
+    bool is_created = send_in_order(cli, &puts, handle_result, &(struct creation){list, cli});
+    buffer_free(&puts);
+    if (!is_created) {
+        return false;
     }
     if (list->names.count != 0) {
         cli_note(cli, "warehouses %s: %" PRIu32, is_dry_run ? "to create" : "created",

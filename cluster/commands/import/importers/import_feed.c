@@ -167,21 +167,18 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
 static bool check_lots(void *user, size_t first, const hf_stock_list *levels)
 {
     struct feed *feed = user;
+    struct lot_prediction *lots =
+        predict_lots(feed->import, feed->list, first, levels, feed_row_is_pending, feed);
+    if (lots == nullptr) {
+        return false;
+    }
     for (size_t i = 0; i < levels->count; i++) {
-        bool exists = levels->items[i].verdict == HF_OK;
-        struct lot_prediction lots;
-        if (feed->outcomes[first + i] != FEED_PENDING) {
-            continue;
-        }
-        if (!predict_lots(feed->import, feed->list, first + i,
-                          exists ? hf_stock_message_at(levels, i) : NULL, &lots)) {
-            return false;
-        }
-        check_omitted_lots(FEED_LEVEL(feed, refused, first + i), &lots);
-        if (lots.misspelled[0] != '\0') {
+        check_omitted_lots(FEED_LEVEL(feed, refused, first + i), &lots[i]);
+        if (lots[i].misspelled[0] != '\0') {
             feed->outcomes[first + i] = FEED_REFUSED;
         }
     }
+    free(lots);
     return true;
 }
 

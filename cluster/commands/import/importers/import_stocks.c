@@ -609,24 +609,21 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
     return good;
 }
 
+static bool has_quantity_to_send(const void *list, size_t number)
+{
+    const struct stock_row *row = stock_list_row(list, number);
+    return !row->lacks_quantity && !row->is_refused;
+}
+
 /* Compares the lots of each row with those in the ledger, and flags the rows whose lots differ or
  * seem misspelled. Returns an array with one prediction per row, which the caller frees. Returns
  * NULL after reporting a failed call. */
 static struct lot_prediction *compare_lots(struct stocks_import *run, size_t first,
                                            const hf_stock_list *levels)
 {
-    struct lot_prediction *lots = memory_zalloc(levels->count * sizeof *lots);
-    for (size_t i = 0; i < levels->count; i++) {
-        const struct stock_row *row = stock_list_row(&run->list, first + i);
-        if (row->lacks_quantity || row->is_refused) {
-            continue;
-        }
-        bool exists = levels->items[i].verdict == HF_OK;
-        if (!predict_lots(run->import, &run->list, first + i,
-                          exists ? hf_stock_message_at(levels, i) : NULL, &lots[i])) {
-            free(lots);
-            return NULL;
-        }
+    struct lot_prediction *lots =
+        predict_lots(run->import, &run->list, first, levels, has_quantity_to_send, &run->list);
+    for (size_t i = 0; lots != nullptr && i < levels->count; i++) {
         check_omitted_lots(LEVEL(run, &run->refused, first + i), &lots[i]);
         if (lots[i].differs) {
             stock_list_row(&run->list, first + i)->has_other_lots = true;

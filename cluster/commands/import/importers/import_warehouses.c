@@ -15,6 +15,8 @@
 
 #include "base/id_table.h"
 #include "base/limits.h"
+#include "cli/ordered_send.h"
+#include "cli/pages.h"
 #include "commands/import/import.h"
 #include "files/cell.h"
 #include "output/summary.h"
@@ -53,6 +55,8 @@ struct warehouse_row {
     uint64_t line;
     uint32_t warehouse;
     bool enabled;
+    bool exists;
+    bool is_unchanged;
     /* The name, address, contact, kind and position, in that order. */
     char *texts[TEXT_COLUMNS]; /* NULL if the cell is empty or missing */
 };
@@ -61,6 +65,7 @@ struct warehouses_import {
     const struct import *import;
     struct id_table numbers; /* the warehouse numbers as strings, in the order of `rows` */
     struct warehouse_row *rows;
+    struct buffer puts; /* hf_request */
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
@@ -176,13 +181,44 @@ static bool matches_existing(const struct warehouse_row *row, const hf_v1_wareho
     return matches;
 }
 
-/* Sends a PutWarehouse, and increments *count if it succeeds. Returns false after reporting a
- * failed call. */
-static bool put(struct warehouses_import *run, const struct warehouse_row *row, uint64_t *count)
+/* Returns nullptr if the file does not have the warehouse. */
+static struct warehouse_row *find_row(const struct warehouses_import *run, uint32_t warehouse)
+{
+    char name[sizeof "4294967295"];
+    uint32_t at;
+    snprintf(name, sizeof name, "%" PRIu32, warehouse);
+    return id_table_find(&run->numbers, bytes_of_string(name), &at) ? &run->rows[at] : nullptr;
+}
+
+/* Returns false after reporting a failed call. */
+static bool compare_with_ledger(const struct warehouses_import *run)
 {
     struct cli *cli = run->import->cli;
+    hf_v1_list_warehouses_request list = {.size = sizeof list, .page_size = LIMIT_PAGE_ROWS};
+    bool is_read = true;
+    for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
+        hf_v1_list_warehouses_response *page;
+        list.page_token = pages.token;
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_warehouses(cli->client, &list, nullptr, &page));
+        is_read = pages_accept(&pages, verdict, page);
+        if (!is_read) {
+            cli_fail_call(cli, verdict, page->message, nullptr);
+        }
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            struct warehouse_row *row = find_row(run, page->items[i]->warehouse);
+            if (row != nullptr) {
+                row->exists = true;
+                row->is_unchanged = matches_existing(row, page->items[i]);
+            }
+        }
+    }
+    return is_read;
+}
+
+static void add_put(struct warehouses_import *run, const struct warehouse_row *row)
+{
     hf_request request = HF_REQUEST(HF_PUT_WAREHOUSE);
-    hf_result *result;
     request.command.warehouse = row->warehouse;
     request.command.reason = IMPORT_REASON;
     request.has_enabled = true;
@@ -192,64 +228,45 @@ static bool put(struct warehouses_import *run, const struct warehouse_row *row, 
     request.contact = row->texts[2];
     request.warehouse_kind = row->texts[3];
     request.position = row->texts[4];
-    cli_call_begin(cli);
-    hf_verdict verdict = cli_call_end(cli, hf_call_request(cli->client, &request, NULL, &result));
-    if (verdict < 0) {
-        cli_fail_call(cli, verdict, result->message, result);
-    } else if (verdict == HF_OK) {
-        ++*count;
-    } else {
-        import_add_error(run->import, &run->refused, row->line, "was refused: %s: %s",
-                         hf_verdict_name(verdict), result->message);
-    }
-    hf_free(result);
-    return verdict >= 0;
+    buffer_append(&run->puts, &request, sizeof request);
 }
 
-static bool apply_row(struct warehouses_import *run, const struct warehouse_row *row,
-                      const hf_v1_warehouse *existing)
+static bool handle_result(void *user, size_t item, const hf_result *result)
+{
+    struct warehouses_import *run = user;
+    const hf_request *puts = (const void *)run->puts.data;
+    const struct warehouse_row *row = find_row(run, puts[item].command.warehouse);
+    if (result->verdict < 0) {
+        cli_fail_call(run->import->cli, result->verdict, result->message, result);
+    } else if (result->verdict == HF_OK) {
+        ++*(row->exists ? &run->changed : &run->created);
+    } else {
+        import_add_error(run->import, &run->refused, row->line, "was refused: %s: %s",
+                         hf_verdict_name(result->verdict), result->message);
+    }
+    return result->verdict >= 0;
+}
+
+static void plan_row(struct warehouses_import *run, const struct warehouse_row *row)
 {
     const struct import *import = run->import;
-    uint64_t *count = existing == NULL ? &run->created : &run->changed;
-    if (existing != NULL && matches_existing(row, existing)) {
+    if (row->is_unchanged) {
         run->unchanged++;
-        return true;
-    }
-    if (existing != NULL && !import->overwrite) {
+    } else if (row->exists && !import->overwrite) {
         import_add_error(import, &run->refused, row->line,
                          "warehouse %" PRIu32
                          " already exists with different values; to change it, use --overwrite",
                          row->warehouse);
-        return true;
-    }
-    if (!import->dry_run) {
-        return put(run, row, count);
-    }
-    if (existing != NULL) {
+    } else if (!import->dry_run) {
+        add_put(run, row);
+    } else if (row->exists) {
         import_add_error(import, &run->changes, row->line,
                          "warehouse %" PRIu32 " already exists and would be changed",
                          row->warehouse);
-    }
-    ++*count;
-    return true;
-}
-
-static bool import_row(struct warehouses_import *run, const struct warehouse_row *row)
-{
-    struct cli *cli = run->import->cli;
-    const hf_v1_get_warehouse_request get = {.size = sizeof get, .warehouse = row->warehouse};
-    hf_v1_get_warehouse_response *reply;
-    cli_call_begin(cli);
-    hf_verdict verdict = cli_call_end(cli, hf_v1_get_warehouse(cli->client, &get, NULL, &reply));
-    bool good = false;
-    if (verdict < 0) {
-        cli_fail_call(cli, verdict, reply->message, NULL);
+        run->changed++;
     } else {
-        const hf_v1_warehouse *existing = verdict == HF_OK ? reply->warehouse : NULL;
-        good = apply_row(run, row, existing);
+        run->created++;
     }
-    hf_free(reply);
-    return good;
 }
 
 /* ---- the import ---- */
@@ -266,11 +283,11 @@ static void print_summary(const struct warehouses_import *run)
 
 static void run_import(struct warehouses_import *run)
 {
-    bool good = true;
+    bool good = run->numbers.count == 0 || compare_with_ledger(run);
     for (uint32_t i = 0; good && i < run->numbers.count; i++) {
-        good = import_row(run, &run->rows[i]);
+        plan_row(run, &run->rows[i]);
     }
-    if (good) {
+    if (good && send_in_order(run->import->cli, &run->puts, handle_result, run)) {
         print_summary(run);
     }
     line_errors_print(run->import->cli, &run->changes);
@@ -293,6 +310,7 @@ void import_warehouses(const struct import *import, struct table_file *file)
         }
     }
     free(run.rows);
+    buffer_free(&run.puts);
     id_table_free(&run.numbers);
     line_errors_free(&bad);
     line_errors_free(&run.changes);

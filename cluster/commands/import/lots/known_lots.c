@@ -1,15 +1,11 @@
 /* known_lots.c - see known_lots.h. */
 #include "known_lots.h"
 
-#include <assert.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "cli/pages.h"
-#include "lot_reads.h"
-
-/* A page costs less than this many lookups. The ledger may have far more lots than the file, so the
- * prefetch stops before it costs more than it can save. */
-#define LOOKUPS_PER_PAGE 50
+#include "cli/previous_release.h"
 
 static void remember(const struct lot_rows *rows, const hf_v1_lot *record)
 {
@@ -23,52 +19,54 @@ static void remember(const struct lot_rows *rows, const hf_v1_lot *record)
     }
 }
 
-bool known_lots_prefetch(struct cli *cli, const struct lot_rows *rows, uint32_t lookups)
+static bool read_keys(struct cli *cli, const struct lot_rows *rows, const hf_lot_key *keys,
+                      size_t count)
 {
-    uint32_t pages_left = lookups / LOOKUPS_PER_PAGE;
-    if (pages_left == 0) {
-        return true;
-    }
+    hf_v1_list_lots_request list = {.size = sizeof list};
     bool is_read = true;
-    bool is_complete = false;
-    struct pages pages = pages_of(NULL, NULL);
-    while (pages_next(&pages)) {
-        const hf_v1_list_lots_request list = {
-            .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
+    if (count == 1) {
+        list.sku = keys->sku;
+        list.lot = keys->lot;
+    } else {
+        list.keys = keys;
+        list.keys_count = count;
+    }
+    for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
         hf_v1_list_lots_response *page;
-        hf_verdict verdict = CLI_CALL(cli, hf_v1_list_lots(cli->client, &list, NULL, &page));
+        list.page_token = pages.token;
+        hf_verdict verdict = CLI_CALL(cli, hf_v1_list_lots(cli->client, &list, nullptr, &page));
         is_read = pages_accept(&pages, verdict, page);
         if (!is_read) {
-            cli_fail_call(cli, verdict, page->message, NULL);
+            cli_fail_call(cli, verdict, page->message, nullptr);
         }
         for (size_t i = 0; is_read && i < page->count; i++) {
             remember(rows, page->items[i]);
         }
-        is_complete = is_read && !pages.more;
-        pages.more = pages.more && --pages_left > 0;
-    }
-    /* Only a complete list shows that the other lots do not exist. */
-    for (uint32_t i = 0; is_complete && i < lot_rows_count(rows); i++) {
-        lot_rows_lot(rows, i)->known.is_read = true;
+        pages.more = pages.more && page->count < count;
     }
     return is_read;
 }
 
-const struct known_lot *known_lot_read(struct cli *cli, const struct lot_rows *rows,
-                                       const hf_named_lot *name)
+bool known_lots_read(struct cli *cli, const struct lot_rows *rows, const struct buffer *numbers)
 {
-    struct file_lot *lot = lot_rows_find(rows, name->sku, name->lot);
-    assert(lot != NULL);
-    if (!lot->known.is_read) {
-        hf_v1_list_lots_response *page = read_lot_record(cli, name->sku, name->lot);
-        if (page == NULL) {
-            return NULL;
+    const uint32_t *wanted = (const void *)numbers->data;
+    struct buffer unread = {};
+    for (size_t i = 0; i < numbers->len / sizeof *wanted; i++) {
+        struct known_lot *known = &lot_rows_lot(rows, wanted[i])->known;
+        if (!known->is_read) {
+            const hf_named_lot name = lot_rows_name(rows, wanted[i]);
+            const hf_lot_key key = {.sku = name.sku, .lot = name.lot};
+            buffer_append(&unread, &key, sizeof key);
+            known->is_read = true;
         }
-        if (page->count > 0) {
-            remember(rows, page->items[0]);
-        }
-        lot->known.is_read = true;
-        hf_free(page);
     }
-    return &lot->known;
+    const hf_lot_key *keys = (const void *)unread.data;
+    size_t count = unread.len / sizeof *keys;
+    size_t batch = keys_per_read(cli, count);
+    bool is_read = true;
+    for (size_t first = 0; is_read && first < count; first += batch) {
+        is_read = read_keys(cli, rows, keys + first, MIN(batch, count - first));
+    }
+    buffer_free(&unread);
+    return is_read;
 }

@@ -4,11 +4,9 @@
 
 #include "commands/import/lot_rows.h"
 
-/* Reads lots by the page, if that is cheaper than the expected number of single lookups. Returns
- * false after reporting a failed call. */
-bool known_lots_prefetch(struct cli *cli, const struct lot_rows *rows, uint32_t lookups);
-/* The file must mention the lot. Returns NULL after reporting a failed call. */
-const struct known_lot *known_lot_read(struct cli *cli, const struct lot_rows *rows,
-                                       const hf_named_lot *name);
+/* Sets file_lot.known for those of these lots that were not read before. `numbers` has the uint32_t
+ * numbers of the lots. Returns false after reporting a failed call. */
+[[nodiscard]] bool known_lots_read(struct cli *cli, const struct lot_rows *rows,
+                                   const struct buffer *numbers);
 
 #endif

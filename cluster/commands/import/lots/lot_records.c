@@ -4,7 +4,7 @@
  */
 #include "lot_records.h"
 
-#include "cli/checks/recalled_lots.h"
+#include "base/lot_names.h"
 #include "commands/import/import_send.h"
 #include "known_lots.h"
 
@@ -105,39 +105,44 @@ static bool needs_recall(const struct file_lot *lot, const struct known_lot *kno
     return lot->is_recalled && !known->is_recalled && !(known->exists && lot->has_unedited_recall);
 }
 
-bool find_planned_recall(struct cli *cli, const struct lot_rows *lots, const hf_named_lot *similar,
-                         const char **recalled)
+bool lot_records_read_known(struct cli *cli, const struct lot_rows *lots)
+{
+    struct buffer numbers = {};
+    for (uint32_t i = 0; i < lot_rows_count(lots); i++) {
+        if (may_need_command(lots, i)) {
+            buffer_append(&numbers, &i, sizeof i);
+        }
+    }
+    bool is_read = known_lots_read(cli, lots, &numbers);
+    buffer_free(&numbers);
+    return is_read;
+}
+
+const char *find_planned_recall(const struct lot_rows *lots, const hf_named_lot *similar)
 {
     uint32_t count = recalls_sku(lots, similar->sku) ? lot_rows_count(lots) : 0;
-    *recalled = nullptr;
-    for (uint32_t i = 0; i < count && *recalled == nullptr; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         const struct file_lot *lot = lot_rows_lot(lots, i);
-        const hf_named_lot name = lot_rows_name(lots, i);
-        if (!lot->is_recalled || strcmp(name.sku, similar->sku) != 0 ||
-            !lot_names_resemble(name.lot, similar->lot)) {
+        if (!needs_recall(lot, &lot->known)) {
             continue;
         }
-        const struct known_lot *known = known_lot_read(cli, lots, &name);
-        if (known == nullptr) {
-            return false;
+        const hf_named_lot name = lot_rows_name(lots, i);
+        if (strcmp(name.sku, similar->sku) == 0 &&
+            lot_names_resemble(bytes_of_string(name.lot), bytes_of_string(similar->lot))) {
+            return name.lot;
         }
-        *recalled = needs_recall(lot, known) ? name.lot : nullptr;
     }
-    return true;
+    return nullptr;
 }
 
 /* Compares one lot with the ledger. Adds the lot to `put` if it must be created, to `block` if it
- * must be recalled, and to `date_conflicts` if the ledger has a different expiry date. Returns
- * false after reporting a failed call. */
-static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
+ * must be recalled, and to `date_conflicts` if the ledger has a different expiry date. */
+static void plan_lot(uint32_t number, struct pass *put, struct pass *block,
                      struct noted_rows *date_conflicts)
 {
     const struct file_lot *lot = lot_rows_lot(&put->list->lots, number);
+    const struct known_lot *known = &lot->known;
     hf_named_lot name = lot_rows_name(&put->list->lots, number);
-    const struct known_lot *known = known_lot_read(put->import->cli, &put->list->lots, &name);
-    if (known == NULL) {
-        return false;
-    }
     if (!known->exists) {
         buffer_append(&put->lots, &number, sizeof number);
     } else if (name.expires != NULL && strcmp(name.expires, known->expires) != 0) {
@@ -146,7 +151,6 @@ static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
     if (needs_recall(lot, known)) {
         buffer_append(&block->lots, &number, sizeof number);
     }
-    return true;
 }
 
 bool import_lot_records(const struct import *import, const struct stock_list *list)
@@ -154,13 +158,11 @@ bool import_lot_records(const struct import *import, const struct stock_list *li
     struct pass put = {.import = import, .list = list, .kind = HF_PUT_LOT};
     struct pass block = {.import = import, .list = list, .kind = HF_BLOCK_LOT};
     struct noted_rows date_conflicts = {0};
-    uint32_t lookups = 0; /* including those of predict_lots */
-    for (uint32_t i = 0; i < lot_rows_count(&list->lots); i++) {
-        lookups += import->dry_run || may_need_command(&list->lots, i);
-    }
-    bool good = known_lots_prefetch(import->cli, &list->lots, lookups);
+    bool good = lot_records_read_known(import->cli, &list->lots);
     for (uint32_t i = 0; good && i < lot_rows_count(&list->lots); i++) {
-        good = !may_need_command(&list->lots, i) || plan_lot(i, &put, &block, &date_conflicts);
+        if (may_need_command(&list->lots, i)) {
+            plan_lot(i, &put, &block, &date_conflicts);
+        }
     }
     good = good && send_pass(&put) && send_pass(&block);
     noted_rows_report(&date_conflicts, import,

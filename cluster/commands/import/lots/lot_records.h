@@ -17,9 +17,11 @@ bool import_lot_records(const struct import *import, const struct stock_list *li
 
 /* Returns true if import_lot_records creates the lot, so that its name is not checked. */
 bool lot_is_created_first(const struct lot_rows *lots, const char *sku, const struct file_lot *lot);
-/* Sets *recalled to a lot that import_lot_records will recall and that `similar` resembles, or to
- * nullptr. Returns false after reporting a failed call. */
-[[nodiscard]] bool find_planned_recall(struct cli *cli, const struct lot_rows *lots,
-                                       const hf_named_lot *similar, const char **recalled);
+/* Returns a lot that import_lot_records will recall and that `similar` resembles, or nullptr.
+ * Call it after lot_records_read_known. */
+const char *find_planned_recall(const struct lot_rows *lots, const hf_named_lot *similar);
+/* Reads the lots that may need a command, unless they were read before. Returns false after
+ * reporting a failed call. */
+[[nodiscard]] bool lot_records_read_known(struct cli *cli, const struct lot_rows *lots);
 
 #endif

@@ -10,6 +10,7 @@
  * - the cutoff time of a feed that was sent with --complete
  */
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "commands/import/feed.h"
 #include "predict_lots.h"
@@ -102,24 +103,25 @@ static enum feed_outcome predict_row(struct prediction *run, size_t item, const 
 static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
 {
     struct prediction *run = user;
+    struct lot_prediction *lots = predict_lots(run->feed->import, run->feed->list, first, levels,
+                                               feed_row_is_pending, run->feed);
+    if (lots == nullptr) {
+        return false;
+    }
     for (size_t i = 0; i < levels->count; i++) {
         bool exists = levels->items[i].verdict == HF_OK;
         const hf_v1_stock *stock = exists ? hf_stock_message_at(levels, i) : NULL;
-        struct lot_prediction lots;
         enum feed_outcome *outcome = &run->feed->outcomes[first + i];
         if (*outcome == FEED_UNCHANGED &&
             stock_row_has_edited_policy(stock_list_row(run->feed->list, first + i))) {
             FEED_NOTE(run->feed, notes, first + i, "would get another policy");
             *outcome = FEED_CHANGED;
         }
-        if (*outcome != FEED_PENDING) {
-            continue;
+        if (*outcome == FEED_PENDING) {
+            *outcome = predict_row(run, first + i, stock, &lots[i]);
         }
-        if (!predict_lots(run->feed->import, run->feed->list, first + i, stock, &lots)) {
-            return false;
-        }
-        *outcome = predict_row(run, first + i, stock, &lots);
     }
+    free(lots);
     return true;
 }
 
