@@ -34,6 +34,10 @@ case $* in
 *--pipe*) cat >/dev/null ;;
 esac
 """
+# Called as: create --yes --prefix PREFIX ...
+MICROMAMBA = """#!/bin/sh
+/bin/mkdir "$4" && /bin/ln -s "${0%/*}" "$4/bin"
+"""
 PATIENCE_SECONDS = 60
 
 
@@ -53,6 +57,7 @@ class Peers(unittest.TestCase):
         for name, text in {
             "build/cluster/holdfast": HOLDFAST, "build/node/holdfastd": HOLDFAST,
             "bin/redis-server": REDIS_SERVER, "bin/redis-benchmark": REDIS_BENCHMARK, "bin/redis-cli": REDIS_CLI,
+            "bin/micromamba": MICROMAMBA,
         }.items():  # fmt: skip
             path = self.directory / name
             path.parent.mkdir(parents=True, exist_ok=True)
@@ -62,6 +67,7 @@ class Peers(unittest.TestCase):
     def start(self, *arguments):
         command = [sys.executable, RUN, "--build", self.directory / "build", "--seconds", "1", "--loads", "orders", *arguments]
         environment = os.environ | {"PATH": str(self.programs), "TMPDIR": str(self.temporary), "PYTHONDONTWRITEBYTECODE": "1"}
+        environment |= {"HOLDFAST_TOOLS": str(self.directory / "tools"), "HOLDFAST_PREPARED": ""}
         return subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, env=environment)
 
     def run_to_end(self, *arguments):
@@ -74,9 +80,10 @@ class Peers(unittest.TestCase):
         self.assertFalse(pathlib.Path("/proc", self.playground.read_text().strip()).exists())
 
     def test_table(self):
-        status, output, errors = self.run_to_end("--only", "holdfast,etcd,redis", "--rounds", "2", "--clients", "7")
+        status, output, errors = self.run_to_end("--only", "holdfast,etcd,redis,replicated-redis", "--rounds", "2", "--clients", "7")
         self.assertEqual((status, errors), (0, ""))
-        self.assertIn("etcd: left out, for it is not installed: apt-get install etcd-server", output)
+        self.assertIn("etcd: left out, for it is not installed: ./dev build bench/peers/etcd_load", output)
+        self.assertIn("Redis, two replicas: left out, for it is not installed: install Go", output)
         self.assertIn("round 2", output)
         medians = output.split("medians")[1]
         one, many = medians.index("one caller, one order a call"), medians.index("7 callers, one order a call")
@@ -104,6 +111,12 @@ class Peers(unittest.TestCase):
             process.communicate(timeout=PATIENCE_SECONDS)
             self.assertEqual(process.returncode, 128 + number)
             self.assert_nothing_left()
+
+    def test_without_micromamba(self):
+        (self.programs / "micromamba").unlink()
+        status, _, errors = self.run_to_end("--only", "redis")
+        self.assertEqual(status, 1)
+        self.assertRegex(errors, r"cannot install redis-server=[\d.]+ from conda-forge: micromamba is not installed")
 
     def test_misuse(self):
         for arguments in (["--only", "mongodb"], ["--rounds", "0"], ["--clients", "1000"], ["--loads", "medium"], ["--retention", "0"]):

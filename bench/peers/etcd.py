@@ -4,6 +4,7 @@ import http.client
 import json
 import pathlib
 
+from conda_forge import programs_of
 from peer import SKUS, Figures, Form, Load, Peer
 from workplace import Workplace
 
@@ -25,11 +26,11 @@ def leads(address: str) -> bool:
 class Etcd(Peer):
     name = "etcd"
     setup = "three nodes, its defaults; an order is synced at a majority"
-    install = "apt-get install etcd-server && ./dev build bench/peers/etcd_load"
+    install = "./dev build bench/peers/etcd_load"
 
     def __init__(self, build: pathlib.Path) -> None:
         self._load = build / "bench" / "peers" / "etcd_load"
-        self.programs = ["etcd", str(self._load)]
+        self.programs = [*programs_of("etcd", "etcd"), str(self._load)]
 
     def open(self, place: Workplace, clients: int) -> None:
         self._place = place
@@ -37,7 +38,7 @@ class Etcd(Peer):
         peers_at = [f"http://127.0.0.1:{place.port + NODES + i}" for i in range(NODES)]
         for i in range(NODES):
             place.serve([
-                "etcd", "--name", f"node-{i}", "--data-dir", place.directory / f"node-{i}",
+                self.programs[0], "--name", f"node-{i}", "--data-dir", place.directory / f"node-{i}",
                 "--listen-client-urls", f"http://{clients_at[i]}", "--advertise-client-urls", f"http://{clients_at[i]}",
                 "--listen-peer-urls", peers_at[i], "--initial-advertise-peer-urls", peers_at[i],
                 "--initial-cluster", ",".join(f"node-{n}={url}" for n, url in enumerate(peers_at)),

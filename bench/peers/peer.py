@@ -68,7 +68,7 @@ class Peer(abc.ABC):
 
     name: str
     setup: str  # in a line
-    install: str  # the command that brings its programs
+    install: str  # how to get those of its programs that do not come from conda-forge
     programs: list[str]  # what it needs, by name or path; the first of them tells its version
 
     def is_installed(self) -> bool:

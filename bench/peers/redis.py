@@ -6,6 +6,7 @@ A checkout is the functions of go_load/checkout.lua, called by go_load: redis-be
 import csv
 import pathlib
 
+from conda_forge import programs_of
 from generator import run_generator
 from peer import BATCH_CALLERS, BATCH_ORDERS, SKUS, Checkout, Figures, Form, Load, Peer
 from workplace import Workplace
@@ -34,24 +35,43 @@ return 'done'
 class Redis(Peer):
     name = "Redis"
     setup = "one server; appendonly yes, appendfsync always"
-    install = "apt-get install redis-server"
-    programs = ["redis-server", "redis-benchmark", "redis-cli"]
 
     def __init__(self, go_load: pathlib.Path | None) -> None:
         self._go_load = go_load
+        self._go_options: list[object] = []
+        self.programs = programs_of("redis-server", "redis-server", "redis-benchmark", "redis-cli")
+        self._server, self._benchmarker, self._cli = self.programs
+
+    def _serve(self, number: int, *words: object) -> None:
+        """Starts a server. The primary has the number 0."""
+        place = self._place
+        directory = place.directory / f"data-{number}"
+        directory.mkdir()
+        options = {
+            "bind": "127.0.0.1", "port": place.port + number, "dir": directory, "appendonly": "yes", "appendfsync": "always", "save": "",
+            "repl-diskless-sync-delay": 0,
+        }  # fmt: skip
+        place.serve([self._server, *(word for name, value in options.items() for word in (f"--{name}", value)), *words])
 
     def _start(self, place: Workplace) -> None:
         self._place = place
         self._runs = 0
-        options = {"bind": "127.0.0.1", "port": place.port, "dir": place.directory, "appendonly": "yes", "appendfsync": "always", "save": ""}
-        place.serve(["redis-server", *(word for name, value in options.items() for word in (f"--{name}", value))])
+        self._serve(0)
         place.wait_until(lambda: "Ready to accept connections" in (place.directory / "server-1.log").read_text())
+
+    def _start_shop(self, place: Workplace, skus: int) -> None:
+        """Starts the servers with the catalogue that go_load expects."""
+        self._start(place)
+        place.run([self._cli, "-e", "-p", place.port, "EVAL", SET_CATALOGUE, 0, skus])
+
+    def _go_command(self, clients: int, skus: int) -> list[object]:
+        return [self._go_load, "--redis", f"127.0.0.1:{self._place.port}", "--clients", clients, "--skus", skus, *self._go_options]
 
     def open(self, place: Workplace, clients: int) -> None:
         self._start(place)
-        self._script = place.run(["redis-cli", "-p", place.port, "SCRIPT", "LOAD", RESERVE]).strip()
+        self._script = place.run([self._cli, "-p", place.port, "SCRIPT", "LOAD", RESERVE]).strip()
         stocks = "".join(f"SET stock:{number:012} {STOCK_UNITS}\n" for number in range(SKUS))
-        place.run(["redis-cli", "-p", place.port, "--pipe"], stocks)
+        place.run([self._cli, "-p", place.port, "--pipe"], stocks)
 
     def _benchmark(self, options: list[object], stock: str, reads: bool, calls: int) -> Figures:
         """An order that is refused ends it with an error."""
@@ -61,7 +81,7 @@ class Redis(Peer):
         order = f"order:{self._runs}-" + 4 * NUMBER
         command = ["GET", stock] if reads else ["EVALSHA", self._script, "2", stock, order, "1"]
         port = self._place.port
-        printed, cpu = self._place.measure(["redis-benchmark", "-h", "127.0.0.1", "-p", port, "-r", SKUS, "--csv", "-n", calls, *options, *command])
+        printed, cpu = self._place.measure([self._benchmarker, "-h", "127.0.0.1", "-p", port, "-r", SKUS, "--csv", "-n", calls, *options, *command])
         row = next(csv.DictReader(line for line in printed.splitlines() if line.startswith('"')))
         return Figures(float(row["rps"]), float(row["p50_latency_ms"]), float(row["p99_latency_ms"]), cpu * 1e6 / calls)
 
@@ -80,9 +100,8 @@ class Redis(Peer):
     def check_out(self, place: Workplace, load: Checkout) -> dict[str, Figures]:
         if self._go_load is None:
             return {}
-        self._start(place)
-        place.run(["redis-cli", "-e", "-p", place.port, "EVAL", SET_CATALOGUE, 0, load.skus])
-        command = [self._go_load, "--redis", f"127.0.0.1:{place.port}", "--clients", load.clients, "--skus", load.skus]
+        self._start_shop(place, load.skus)
+        command = self._go_command(load.clients, load.skus)
         command += ["--ttl", f"{load.ttl_seconds}s", "--retention", f"{load.retention_seconds}s"]
         run_generator(place, command, load.warm_up_seconds)
         return {self.name: run_generator(place, command, load.seconds)}

@@ -4,7 +4,6 @@
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 
@@ -25,13 +24,6 @@ def build_go_load() -> pathlib.Path:
     return program
 
 
-def path_with_redis() -> str:
-    """Debian's redis-server is this link and a system service; redis-tools has the program itself."""
-    directory = WORK.new("bin")
-    (directory / "redis-server").symlink_to(shutil.which("redis-check-rdb") or "redis-tools-is-missing")
-    return f"{os.environ['PATH']}:{directory}"
-
-
 class Checkout(harness.TestCase):
     def setUp(self) -> None:
         tools.require("micromamba")
@@ -40,7 +32,7 @@ class Checkout(harness.TestCase):
         command = [sys.executable, str(PEERS / "run"), "--build", str(harness.BUILD), "--go-load", str(build_go_load())]
         command += [
             "--only",
-            "holdfast,redis,postgresql",
+            "holdfast,redis,replicated-redis,postgresql",
             "--loads",
             "steady",
             "--rounds",
@@ -51,15 +43,31 @@ class Checkout(harness.TestCase):
             "2",
         ]
         command += ["--ttl", "1", "--retention", "2"]
-        run = subprocess.run(
-            command, env={**os.environ, "PATH": path_with_redis()}, capture_output=True, text=True, check=False
-        )
+        run = subprocess.run(command, capture_output=True, text=True, check=False)
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
         medians = run.stdout.split("\ncheckout, 10,000 SKUs, purging\n")[1]
         rows = re.findall(r"^  (\S.*?) +[\d,]+ to [\d,]+ +([\d,]+) +[\d.]+ +[\d.]+ +([\d,]+)", medians, re.MULTILINE)
         self.assertEqual(
-            [name for name, _, _ in rows], ["Holdfast", "Holdfast, C library", "Redis", "PostgreSQL"], run.stdout
+            [name for name, _, _ in rows],
+            ["Holdfast", "Holdfast, C library", "Redis", "Redis, two replicas", "PostgreSQL"],
+            run.stdout,
         )
+
+    def test_an_order_that_no_replica_has_synced_does_not_count(self) -> None:
+        sys.path.insert(0, str(PEERS))
+        from peer import Form, Load
+        from replicated_redis import ReplicatedRedis
+        from workplace import Failure, Workplace
+
+        place = Workplace(WORK.new("peers") / "redis", 17600)
+        self.addCleanup(place.close)
+        redis = ReplicatedRedis(build_go_load())
+        redis.open(place, 2)
+        self.assertGreater(redis.bear(Load(Form.BATCHES, 2, 1))[redis.name].per_second, 0)
+        for port in (place.port + 1, place.port + 2):
+            place.run([redis.programs[2], "-p", port, "CONFIG", "SET", "appendonly", "no"])
+        with self.assertRaisesRegex(Failure, "only 1 primary and 0 replicas synced the write"):
+            redis.bear(Load(Form.ONE, 1, 1))
 
     def test_the_scale_benchmark_yields_its_ratios(self) -> None:
         command = [SOURCES / "bench/scale/run", "--build", harness.BUILD, "--go-load", build_go_load(), "--short"]

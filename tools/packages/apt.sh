@@ -113,7 +113,6 @@ readonly FULL_PACKAGES=(
     python3-confluent-kafka
     python3-pika
     python3-uno
-    redis-tools
     sqlite3
 )
 # What building Debian packages needs in addition to BUILDERS:

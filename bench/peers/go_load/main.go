@@ -40,6 +40,8 @@ var (
 	retention = flag.Duration("retention", 0, "how long Redis keeps orders and history; 0: forever")
 	reads     = flag.Int("reads", 0, "linearizable reads of random stock levels before each order; not with -redis")
 	orders    = flag.Int64("orders", 0, "stop after this many orders; 0: no limit")
+	replicas  = flag.Int("synced-replicas", 0, "with -redis: replicas that must sync each write, besides the primary")
+	batch     = flag.Int("batch", 1, "with -redis and -workload reserve: orders in one pipeline")
 )
 
 func randomUUID(random *rand.Rand) string {
@@ -56,6 +58,13 @@ func drawSKUs(random *rand.Rand, count int) []string {
 }
 
 func placeOrder(at shop, random *rand.Rand) error {
+	if *batch > 1 {
+		commands := make([][]string, *batch)
+		for i := range commands {
+			commands[i] = reserveCommand(randomUUID(random), drawSKUs(random, 1))
+		}
+		return at.(redisShop).write(commands...)
+	}
 	order := randomUUID(random)
 	if *workload == "reserve" {
 		return at.reserve(order, drawSKUs(random, 1))
@@ -137,7 +146,7 @@ func report(total outcome, elapsed time.Duration) error {
 	}
 	slices.Sort(latencies)
 	figures := map[string]float64{
-		"ops_per_s": float64(len(latencies)) / elapsed.Seconds(),
+		"ops_per_s": float64(len(latencies)**batch) / elapsed.Seconds(),
 		"p50_ms":    latencies[len(latencies)/2].Seconds() * 1000,
 		"p99_ms":    latencies[len(latencies)*99/100].Seconds() * 1000,
 		"errors":    float64(len(total.errors)),
@@ -154,7 +163,8 @@ func main() {
 	log.SetFlags(0)
 	flag.Parse()
 	if (*endpoints == "") == (*redis == "") || (*workload != "reserve" && *workload != "checkout") || *clients < 1 || *skuCount < 1 ||
-		*reads < 0 || (*reads > 0 && *redis != "") {
+		*reads < 0 || (*reads > 0 && *redis != "") || *replicas < 0 || *batch < 1 ||
+		((*replicas > 0 || *batch > 1) && *redis == "") || (*batch > 1 && *workload != "reserve") {
 		flag.Usage()
 		os.Exit(2)
 	}
