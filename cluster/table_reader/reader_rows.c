@@ -2,7 +2,7 @@
  * stock levels, items, counted quantities or unit costs. See reader_rows.h. */
 #include "reader_rows.h"
 
-#include "commands/counts/count_list.h"
+#include "commands/counts/count_blocked.h"
 #include "commands/import/stock_file/unsellable.h"
 #include "commands/import/stock_list.h"
 #include "commands/reports/unit_costs.h"
@@ -302,6 +302,19 @@ static void read_levels(struct json *json, const struct import *import, struct t
 
 /* ---- counts and costs ---- */
 
+/* Only the console can tell whether the stop applies, because it reads the ledger. */
+static void write_blocked_stop(struct json *json, const struct count_list *list)
+{
+    struct remedies remedies = {};
+    struct error text;
+    count_blocked_describe(list, &text, &remedies);
+    json_key(json, "unsellable");
+    json_array_begin(json);
+    reader_write_stop(json, text.text, &remedies);
+    json_array_end(json);
+    remedies_free(&remedies);
+}
+
 static void read_counts(struct json *json, const struct import *import, struct table_file *file,
                         struct line_errors *errors)
 {
@@ -311,6 +324,9 @@ static void read_counts(struct json *json, const struct import *import, struct t
     }
     if (check_row_count(import, list.row_count, errors)) {
         write_file_lots(json, &list.lots);
+        if (list.blocked_heading[0] != '\0') {
+            write_blocked_stop(json, &list);
+        }
         json_key(json, "counts");
         json_array_begin(json);
         for (size_t i = 0; i < list.row_count; i++) {
@@ -319,6 +335,9 @@ static void read_counts(struct json *json, const struct import *import, struct t
             json_field_uint(json, "warehouse", row->warehouse);
             json_field_int(json, "counted", row->counted);
             json_field_time(json, "countedAt", row->counted_at_ms);
+            if (row->blocked > 0) {
+                json_field_int(json, "blocked", row->blocked);
+            }
             write_lots(json, &list.lots, row->lots);
             json_object_end(json);
         }

@@ -79,6 +79,27 @@ class Files(FeedCase):
         self.holdfast("lot", "unblock", "M", "L1")
         self.assert_imports(store, {"M@7": 8}, "--warehouse", 7, "--sum-duplicates")
 
+    def test_a_count_sheet_with_an_unread_lot_that_is_blocked(self):
+        self.load("sku,lot,expires,on_hand\nM,L1,2099-01-31,3\nM,L2,2099-01-31,6\n")
+        self.holdfast("lot", "block", "M", "L1")
+
+        def count(name, content, *options, status=0):
+            self.holdfast("count", "open", name, "M")
+            sheet = ("--file", self.write(content), "--counted-at", harness.instant())
+            messages = self.holdfast("count", "submit", name, *sheet, *options, status=status).stderr
+            self.holdfast("count", "post", name, "--incomplete")
+            return messages, self.levels("available")["M"]
+
+        more = "sku,Batch No,counted\nM,L1,5\nM,L2,6\n"
+        as_json = '{"sku":"M","counted":6}\n{"sku":"M","lot":"L1","counted":5}\n'
+        for name, content in (("csv", more), ("json", as_json)):
+            messages, available = count(name, content, status=2)
+            self.assertIn("part of a recalled or expired lot", messages)
+            self.assertEqual(available, 6)
+        self.assertEqual(count("by-lot", more, "--by-lot")[1], 6)
+        self.assertEqual(count("withheld", more.replace("L2,6", "L2,7"))[1], 7)
+        self.assertEqual(count("ignored", more.replace("L1,5", "L1,9"), "--ignore", "Batch No")[1], 10)
+
     def test_a_new_lot_that_resembles_a_recalled_one(self):
         self.stock("set", "M", 3, "--lot", "AB-123")
         self.holdfast("lot", "block", "M", "AB-123")

@@ -19,6 +19,7 @@
 #include "base/limits.h"
 #include "cli/results/change_text.h"
 #include "commands/import/import_send.h"
+#include "count_blocked.h"
 #include "count_list.h"
 #include "counted_time.h"
 #include "output/readable.h"
@@ -328,7 +329,8 @@ static void print_summary(struct run *run)
 void count_file_submit(const struct counted_file *file)
 {
     struct run run = {.file = file, .import = &file->input->import};
-    if (read_file(&run) && cli_connect(file->cli) && check_count(&run)) {
+    if (read_file(&run) && cli_connect(file->cli) && check_count(&run) &&
+        count_blocked_check(&run.list, run.import, run.warehouse)) {
         make_parts(&run);
         if (drop_ambiguous_lines(&run) && send_parts(&run)) {
             print_summary(&run);

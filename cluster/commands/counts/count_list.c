@@ -3,6 +3,7 @@
 #include "count_list.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "commands/import/shop_columns.h"
@@ -40,13 +41,58 @@ static const struct table_layout chinese_layout = {
 
 const struct table_layout *const count_layouts[] = {&layout, &chinese_layout, NULL};
 
-struct reader {
+struct sheet_reader {
     struct count_list *list;
     const struct import *import;
+    /* The positions of the unread lot columns, each a size_t, as of `name_changes`. */
+    struct buffer unread_lots;
+    uint64_t name_changes;
 };
 
+static void find_unread_lots(struct sheet_reader *reader, const struct table_file *file)
+{
+    struct column_names names = table_file_names(file);
+    reader->name_changes = table_file_name_changes(file);
+    buffer_clear(&reader->unread_lots);
+    for (size_t i = 0; i < names.count; i++) {
+        if (lot_columns_is_unread_lot(&reader->list->lots.columns, names.each[i]) &&
+            !table_file_is_read(file, i) &&
+            !column_is_ignored(&reader->import->form->choices, names.each[i])) {
+            buffer_append(&reader->unread_lots, &i, sizeof i);
+        }
+    }
+}
+
+/* Sets row->blocked. Fails only if the ledger's lots cannot be read. */
+static bool read_blocked(struct sheet_reader *reader, const struct table_file *file,
+                         struct bytes sku, struct count_row *row, struct error *error)
+{
+    const struct import *import = reader->import;
+    struct blocked_lots *blocked = import->blocked_lots;
+    char *heading = reader->list->blocked_heading;
+    if (reader->name_changes != table_file_name_changes(file)) {
+        find_unread_lots(reader, file);
+    }
+    const size_t *positions = (const void *)reader->unread_lots.data;
+    for (size_t i = 0; i < reader->unread_lots.len / sizeof *positions; i++) {
+        if (!blocked->is_complete && !(cli_connect(import->cli) &&
+                                       blocked_lots_read(blocked, import->cli, import->now_ms))) {
+            return error_refuse(error, ERROR_BROKEN, "cannot read the ledger's lots");
+        }
+        if (blocked_lots_has(blocked, sku, table_file_text_at(file, positions[i]))) {
+            struct bytes name = table_file_names(file).each[positions[i]];
+            row->blocked = row->counted;
+            if (heading[0] == '\0') {
+                snprintf(heading, COLUMN_KEY_BYTES, "%.*s",
+                         bytes_shown_len(name, COLUMN_KEY_BYTES - 1), (const char *)name.data);
+            }
+        }
+    }
+    return true;
+}
+
 /* Reads the time at which the current row was counted. The default is the value of --counted-at. */
-static bool read_counted_at(const struct reader *reader, const struct table_file *file,
+static bool read_counted_at(const struct sheet_reader *reader, const struct table_file *file,
                             int64_t *counted_at_ms, struct error *error)
 {
     struct bytes cell = table_file_text(file, COLUMN_COUNTED_AT);
@@ -81,6 +127,7 @@ static bool merge_row(struct count_list *list, const struct table_file *file, st
                                  first->line);
     }
     first->counted += row.counted;
+    first->blocked += row.blocked;
     if (row.counted_at_ms < first->counted_at_ms) {
         first->counted_at_ms = row.counted_at_ms;
     }
@@ -90,14 +137,15 @@ static bool merge_row(struct count_list *list, const struct table_file *file, st
 
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
-    const struct reader *reader = user;
+    struct sheet_reader *reader = user;
     struct count_list *list = reader->list;
     struct count_row row = {.line = table_file_line(file)};
     struct bytes sku;
     if (!table_file_id(file, COLUMN_SKU, &sku, error) ||
         !table_file_quantity(file, COLUMN_COUNTED, 0, LIMIT_QUANTITY, &row.counted, error) ||
         !locations_read(reader->import->locations, file, COLUMN_WAREHOUSE, &row.warehouse, error) ||
-        !read_counted_at(reader, file, &row.counted_at_ms, error)) {
+        !read_counted_at(reader, file, &row.counted_at_ms, error) ||
+        !read_blocked(reader, file, sku, &row, error)) {
         return false;
     }
     struct lot_row lot = {.sku = sku, .quantity = row.counted};
@@ -123,7 +171,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 
 static bool skip_row(void *user, const struct table_file *file, struct error *error)
 {
-    const struct reader *reader = user;
+    const struct sheet_reader *reader = user;
     return lot_rows_skip(&reader->list->lots, reader->import, file, error);
 }
 
@@ -151,7 +199,7 @@ static bool check_lots(const struct count_list *list, const struct import *impor
 bool count_list_read(struct count_list *list, const struct import *import, struct table_file *file,
                      struct line_errors *line_errors)
 {
-    struct reader reader = {.list = list, .import = import};
+    struct sheet_reader reader = {.list = list, .import = import};
     *list = (struct count_list){.rows = NULL};
     list->lots.columns = lot_columns_choose(import, file, line_errors);
     if (line_errors->count > 0) {
@@ -160,7 +208,9 @@ bool count_list_read(struct count_list *list, const struct import *import, struc
     uint64_t left_out = 0;
     const struct row_reader rows = {&reader, take_row, skip_row, &left_out};
     import_report_columns(import, file, NULL);
+    find_unread_lots(&reader, file);
     bool is_read = import_read_rows_with(import, file, &rows, line_errors);
+    buffer_free(&reader.unread_lots);
     lot_rows_end(&list->lots);
     if (!is_read || !check_lots(list, import, line_errors)) {
         count_list_free(list);

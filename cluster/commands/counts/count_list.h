@@ -13,6 +13,7 @@ struct count_row {
     uint32_t sku;    /* the index in count_list.skus */
     uint64_t line;   /* the line number in the file */
     int64_t counted; /* the quantity that was found */
+    int64_t blocked; /* of those, the units whose unread lot is blocked (count_blocked.h) */
     int64_t counted_at_ms;
     uint32_t warehouse; /* 0 if the row has none */
     uint32_t lots;      /* identifies this SKU's group of lots in count_list.lots */
@@ -24,6 +25,7 @@ struct count_list {
     size_t row_count;
     size_t capacity;
     struct lot_rows lots;
+    char blocked_heading[COLUMN_KEY_BYTES]; /* the first column that named a blocked lot */
 };
 
 extern const struct table_layout *const count_layouts[];

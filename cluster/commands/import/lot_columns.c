@@ -177,6 +177,17 @@ void lot_columns_watch(struct lot_columns *columns, const struct import *import,
     }
 }
 
+bool lot_columns_is_unread_lot(const struct lot_columns *columns, struct bytes heading)
+{
+    const struct table_column known[] = {COUNT_LOT_COLUMNS};
+    const struct table_column *column = &known[LOT_COLUMN_ID];
+    bool is_lot = column_is_named(heading, column->name);
+    for (const char *const *alias = column->ranked; *alias != nullptr; alias++) {
+        is_lot = is_lot || column_is_named(heading, *alias);
+    }
+    return is_lot && !columns->is_by_lot;
+}
+
 const char *lot_columns_advice(const struct import *import)
 {
     return has_net_quantities(import)

@@ -80,6 +80,8 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
 /* Updates has_unread_lots for the current row, because JSON objects may differ in their members. */
 void lot_columns_watch(struct lot_columns *columns, const struct import *import,
                        const struct table_file *file);
+/* Returns true if the heading is that of a lot column, and the file is not read by lot. */
+bool lot_columns_is_unread_lot(const struct lot_columns *columns, struct bytes heading);
 /* Returns advice for the user on which options would make the import read the file by lot. */
 const char *lot_columns_advice(const struct import *import);
 /* Prints that the file is read by lot, or warns that its lots are not read. */

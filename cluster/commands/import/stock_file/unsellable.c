@@ -43,21 +43,11 @@ static bool is_expiry_of_units(struct bytes heading)
                                                  "*起", "*起始*", "*开始*", "*预警*"));
 }
 
-static bool is_unread_lot(const struct stock_reader *reader, struct bytes heading)
-{
-    const struct table_column *column = &reader->layout->table.columns[STOCK_LOT];
-    bool is_lot = column_is_named(heading, column->name);
-    for (const char *const *alias = column->ranked; *alias != nullptr; alias++) {
-        is_lot = is_lot || column_is_named(heading, *alias);
-    }
-    return is_lot && !reader->list->lots.columns.is_by_lot &&
-           reader->import->blocked_lots != nullptr;
-}
-
 /* Returns what a column with this heading can show. */
 static enum unsellable_cause cause_of(const struct stock_reader *reader, struct bytes heading)
 {
-    if (is_unread_lot(reader, heading)) {
+    if (reader->import->blocked_lots != nullptr &&
+        lot_columns_is_unread_lot(&reader->list->lots.columns, heading)) {
         return UNSELLABLE_BLOCKED_LOT;
     }
     /* Magento's and WooCommerce's flags. A plain "in_stock" is often a quantity. */
@@ -271,6 +261,11 @@ static bool is_left_alone(const struct import *import, const struct stock_list *
            (row->version >= 0 && (uint64_t)row->version != stock->version);
 }
 
+int64_t unsellable_withheld(const hf_v1_stock *stock, enum unsellable_cause cause)
+{
+    return stock->damaged + stock->inspection + (cause != UNSELLABLE_MARKS ? stock->blocked : 0);
+}
+
 bool unsellable_would_sell(const struct import *import, const struct stock_list *list,
                            const struct stock_row *row, const hf_v1_stock *stock)
 {
@@ -285,9 +280,7 @@ bool unsellable_would_sell(const struct import *import, const struct stock_list 
     if (row->is_partly_expired && stock->blocked > 0) {
         return false;
     }
-    int64_t withheld =
-        stock->damaged + stock->inspection + (cause != UNSELLABLE_MARKS ? stock->blocked : 0);
-    return units > withheld && !is_left_alone(import, list, row, stock);
+    return units > unsellable_withheld(stock, cause) && !is_left_alone(import, list, row, stock);
 }
 
 /* ---- explaining ---- */

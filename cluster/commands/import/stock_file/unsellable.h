@@ -20,6 +20,8 @@ void unsellable_merge(struct stock_row *sum, const struct stock_row *row);
 bool unsellable_take_subtotal(const struct stock_reader *reader, struct stock_row *sum);
 void unsellable_free(struct unsellable_columns *columns);
 
+/* Returns the units that the ledger keeps off sale, and that this cause can stand for. */
+int64_t unsellable_withheld(const hf_v1_stock *stock, enum unsellable_cause cause);
 /* Returns true if the row would put such units on sale. `stock` is NULL for a new stock level. */
 bool unsellable_would_sell(const struct import *import, const struct stock_list *list,
                            const struct stock_row *row, const hf_v1_stock *stock);
