@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """Late observations and movements from the command line: `stock set --as-of`, `--occurred-at`, counts and approvals."""
 
+import json
+
 import harness  # first: it finds grpcio and the stubs
 from command import REFUSED, USAGE, ClusterCase
 
@@ -46,6 +48,33 @@ class Observations(ClusterCase):
         self.holdfast("stock", "approve", numbers["POSTED"], "--actor", "mia", status=REFUSED)
         self.assertEqual([self.stock(sku)["on_hand"] for sku in ("POSTED", "APPROVED")], [400, 400])
         self.holdfast("cluster", "verify")
+
+    def test_posting_names_the_bookings_that_it_may_repeat(self) -> None:
+        skus = ("BROKEN", "ASKED", "SOLD", "OPPOSITE", "EARLIER", "LISTED")
+        for sku in skus:
+            self.holdfast("stock", "set", sku, "600")
+        self.holdfast("count", "open", "twice", *skus)
+        self.holdfast("stock", "adjust", "EARLIER", "-1", "--reason", "LOST")
+        self.holdfast("count", "submit", "twice", *(f"{sku}=598" for sku in skus))
+        harness.instant()
+        self.require_approvals()
+        for sku in ("BROKEN", "LISTED"):
+            self.holdfast("stock", "adjust", sku, "-2", "--reason", "DAMAGE", "--actor", "tom")
+        number = self.pending("stock", "adjust", "ASKED", "-200", "--reason", "LOST")
+        self.addCleanup(self.holdfast, "stock", "reject", number, "--reason", "MISTAKE", "--actor", "mia")
+        self.holdfast("order", "sell", "beside", "SOLD=2")
+        self.holdfast("stock", "adjust", "OPPOSITE", "2", "--reason", "FOUND")
+        self.assertEqual(self.holdfast("count", "post", "twice", "SOLD").stderr, "")
+        self.assertIn("LISTED: adjustment -2", self.holdfast("count", "post", "twice", "LISTED").stderr)
+        posted = self.holdfast("count", "post", "twice", "-o", "json")
+        self.assertEqual(json.loads(posted.stdout)["verdict"], "OK")
+        warning, *named = posted.stderr.splitlines()
+        self.assertIn("they are booked twice", warning)
+        self.assertEqual(
+            [line.split(": ", 1)[1].split(" at ")[0] for line in named],
+            ["ASKED: pending adjustment -200 as LOST by tom", "BROKEN: adjustment -2 as DAMAGE by tom"],
+        )
+        self.assertEqual(self.stock("BROKEN")["on_hand"], 596)
 
     def test_a_second_shelf_after_a_sale(self) -> None:
         self.holdfast("stock", "set", "SHELVES", "10")

@@ -15,6 +15,7 @@
 
 #include "cli/hint.h"
 #include "counted_time.h"
+#include "later_bookings.h"
 #include "output/table.h"
 
 /* Parses the operands after the count id as SKUs. */
@@ -317,7 +318,20 @@ static void run_post(struct cli *cli)
     if (!check_uncounted(cli, incomplete, &missing)) {
         return;
     }
+    struct buffer note = {};
+    if (cli->collector == nullptr) { /* a batch only builds the request */
+        if (!cli_connect(cli)) {
+            return;
+        }
+        later_bookings_describe(cli, request.count_id, request.command.lines,
+                                request.command.line_count, &note);
+    }
     post(cli);
+    if (note.len > 0 && cli->exit_code == EXIT_CODE_DONE) {
+        stdout_flush();
+        later_bookings_print(cli, buffer_bytes(&note));
+    }
+    buffer_free(&note);
     if (missing.count > 0 && cli->exit_code == EXIT_CODE_DONE && cli->output == OUTPUT_TABLE) {
         char number[READABLE_BYTES];
         printf("SKUs not counted and left unchanged: %s\n", count_missing_text(&missing, number));
@@ -334,6 +348,8 @@ const struct subcommand count_post_subcommand = {
         "Review the differences with count show first. Each is added to the current quantity "
         "on hand. Closing a count that has uncounted SKUs requires --incomplete. If you list "
         "SKUs, only those are posted and the count stays open.\n\n"
+        "A warning lists the bookings, other than sales, that occurred after a SKU was counted and "
+        "go the same way as its difference. They may be the same units.\n\n"
         "Posting can leave a SKU overcommitted, with fewer units on hand than reserved. Such "
         "SKUs are listed. They accept no new orders. Existing orders can be deducted until the "
         "units run out. To find the affected orders, run order list --sku SKU.",
