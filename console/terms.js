@@ -33,6 +33,9 @@ function lotActivity({ blockedChange, lots }) {
   return lots.length > 0 ? "date or recall changed" : "lot changed";
 }
 
+/** When a row's movement occurred, which may be before it was booked. @param {import('./messages.d.ts').HistoryRow} row */
+export const occurredMs = (row) => Date.parse(row.occurredAt ?? row.time ?? "");
+
 /** @param {import('./messages.d.ts').HistoryRow} row */
 export const activityName = (row) => (row.op === "LOT" ? lotActivity(row) : (ACTIVITIES[row.op] ?? word(row.op)));
 

@@ -9,6 +9,7 @@ import { sellableWith } from "../tasks/stock.js";
 import { counted, number } from "../words.js";
 import { basisOf, expectedIndex } from "./basis.js";
 import { lotChanges } from "./file_lots.js";
+import { expectedOnHand } from "./later_movements.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
 /**
@@ -19,7 +20,8 @@ import { lotChanges } from "./file_lots.js";
  * @property {import('../messages.d.ts').LotStock[]} [lots]
  * @property {number} [unassigned] read together with `lots`, at `lotsIndex`
  * @property {number} [lotsIndex]
- * @property {import('../messages.d.ts').HistoryRow[]} [later] the movements after a feed's time
+ * @property {import('../messages.d.ts').HistoryRow[]} [later] the movements after a feed's time, for merging an export
+ * @property {import('../messages.d.ts').HistoryRow[]} [since] those movements, for the preview
  */
 /** `units` is the expected change of the quantity. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line: number, units?: number, changes: Change[]}} Entry */
 /** `omission` says which values of the file are not imported. @typedef {{entries: Entry[], omission: string | false}} Entries */
@@ -53,10 +55,13 @@ function quantityEntry(pair, onHand, common) {
       };
   const marks = MARKS.filter(([part]) => takesMarks(pair) && row[part] !== undefined);
   const label = subject(row, "On hand");
-  const units = onHand - (stock?.onHand ?? 0);
+  const units = expectedOnHand(pair) - (stock?.onHand ?? 0);
+  const isKnown = !asOf || pair.since !== undefined;
   /** @type {Change[]} */
   const changes = [
-    stock && !asOf ? shift(label, stock.onHand, units) : [label, stock ? number(stock.onHand) : "new", number(onHand)],
+    stock && isKnown
+      ? shift(label, stock.onHand, units)
+      : [label, stock ? number(stock.onHand) : "new", `${number(onHand)}${isKnown ? "" : ", and the later movements"}`],
     ...lotChanges(pair),
   ];
   for (const [part, text] of marks) {

@@ -17,7 +17,11 @@ const POLICIES = /** @type {const} */ (["lowStockThreshold", "safetyStock", "bac
 const MARKS = /** @type {const} */ (["damaged", "inspection"]);
 /** The most rows that the node reads from an upload. */
 const MAX_IMPORTED_ROWS = 10000;
-const OUTDATED = "the edited value has changed since the export";
+export const OUTDATED = "the edited value has changed since the export";
+export const AS_OF_ADVICE =
+  "To apply such a quantity and keep the sales since then, import the file again, and set “Quantities as of” to the time at which it was right.";
+/** Runs of headings that the exports of Inventory have, and other sheets do not. */
+const EXPORT_HEADINGS = /,available,on_hand,reserved,|,kept_back,|,low_from,/;
 const COMPUTED = "the column “Available” is computed and cannot be imported; edit “On hand” instead";
 const FAULTS = {
   copied: "the row was exported for another stock level or lot",
@@ -67,6 +71,24 @@ export function warnIfNotImportable(exported) {
       `This export is too large to be imported here again, where the limit is ${counted(MAX_IMPORTED_ROWS, "row")}. Keep only the rows that you edit, or use the command holdfast import.`,
     );
   }
+}
+
+/**
+ * Without the column `exported`, each row of an export counts as edited, and undoes the sales since then.
+ * @param {import('./upload.js').Reading} reading @param {Pair[]} pairs
+ */
+export function lostExportDoubt({ headings }, pairs) {
+  const names = headings.map((heading) => heading.trim().toLowerCase().replaceAll(" ", "_"));
+  const replaced = pairs.filter(
+    ({ row, stock }) =>
+      stock && !row.asOf && row.version === undefined && (row.onHand ?? stock.onHand) !== stock.onHand,
+  );
+  return (
+    EXPORT_HEADINGS.test(`,${names.join()},`) &&
+    !names.includes("exported") &&
+    replaced.length > 0 &&
+    `This file looks like an export without its column “exported”, so edited rows cannot be told from outdated ones. It replaces ${counted(replaced.length, "quantity", "quantities")}, which undoes the sales since the export. To keep those, restore the column, or enter the time of the export as “Quantities as of”.`
+  );
 }
 
 /** Each quantity of a row, as its value in the file, in the export, and in the ledger at the file's time. @param {Merge} merge */

@@ -15,7 +15,7 @@ export const UNREAD_LOTS = "The lots in this file are not read. To read them, ch
 /** @param {{lot: string, expires?: string}} lot */
 export const lotText = ({ lot, expires }) => `Lot ${nameText(lot)}${expires ? `, expires ${expires}` : ""}`;
 
-/** @param {FileLot[]} lots */
+/** @param {{quantity: number}[]} lots */
 export const unitsIn = (lots) => lots.reduce((sum, { quantity }) => sum + quantity, 0);
 
 /** Adds the current lots to the pairs whose rows are by lot, after their stock levels were read. @param {Pair[]} pairs */
@@ -50,7 +50,7 @@ export async function refuseNewRecalls({ recalls = [] }, pairs) {
 }
 
 /** The recalled and expired lots of these rows' SKUs. @param {{sku: string}[]} rows @returns {Promise<import('./upload.js').BlockedLot[]>} */
-export async function readBlockedLots(rows) {
+async function readBlockedLots(rows) {
   const skus = new Set(rows.map(({ sku }) => sku));
   /** @param {import('../messages.d.ts').Lot} lot */
   const keep = (lot) => skus.has(lot.sku) && (lot.recalled || hasExpired(lot));
@@ -62,6 +62,13 @@ export async function readBlockedLots(rows) {
     );
   }
   return lots.map(({ sku, lot }) => ({ sku, lot }));
+}
+
+/** Reads a file's rows. An unread lot column is compared with the ledger's blocked lots. @param {import('./file_form.js').FileForm} form */
+export async function readWithBlockedLots(form) {
+  const { hasUnreadLots, levels, counts } = await form.rows();
+  form.blockedLots = hasUnreadLots ? await readBlockedLots(levels ?? counts ?? []) : [];
+  return form.rows();
 }
 
 /** @param {import('../messages.d.ts').LotStock} lot */
@@ -76,14 +83,15 @@ export function omittedLots({ row, lots = [] }, blocked) {
 
 /** A row of the preview for each lot whose quantity or date differs. @param {Pair} pair @returns {Change[]} */
 export function lotChanges(pair) {
-  const { row, lots = [] } = pair;
+  const { row, lots = [], since = [] } = pair;
   const emptied = omittedLots(pair, false).map((lot) => ({ ...lot, quantity: 0 }));
   /** @type {Change[]} */
   const changes = [];
   for (const stated of [...(row.lots ?? []), ...emptied]) {
     const { quantity = 0, expires = stated.expires } = lots.find(({ lot }) => lot === stated.lot) ?? {};
     if (quantity !== stated.quantity || expires !== (stated.expires ?? expires)) {
-      changes.push([subject(row, lotText(stated)), number(quantity), number(stated.quantity)]);
+      const later = unitsIn(since.flatMap((movement) => movement.lots).filter(({ lot }) => lot === stated.lot));
+      changes.push([subject(row, lotText(stated)), number(quantity), number(Math.max(0, stated.quantity + later))]);
     }
   }
   return changes;

@@ -3,7 +3,7 @@
 import { unlessDenied } from "../calls.js";
 import { lotNow } from "../lots/records.js";
 import { isBlockedLot, omittedLots, unitsIn } from "./file_lots.js";
-import { movementsAfter } from "./later_movements.js";
+import { isSuperseded, movementsAfter } from "./later_movements.js";
 
 /** @typedef {import('./entries.js').Pair} Pair */
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
@@ -22,7 +22,7 @@ function wouldSell({ row, stock }, later) {
   const past = levelBefore(stock, later);
   const withheld = past("damaged") + past("inspection") + (isMarks ? 0 : past("blocked"));
   const isMarkedByImport = isMarks && !stock && !row.asOf;
-  const isStale = row.asOf !== undefined && Date.parse(stock?.observedAt ?? "") > Date.parse(row.asOf);
+  const isStale = isSuperseded(row, stock);
   const isBlocked = isPartlyExpired && past("blocked") > 0;
   return isCertain || (Math.min(units, row.onHand ?? 0) > withheld && !isMarkedByImport && !isStale && !isBlocked);
 }

@@ -12,7 +12,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
 /** @typedef {{text: string, remedies: Remedy[]}} Stop */
 /** @typedef {{line: number, sku: string, name?: string, barcode?: string, exportedName?: string}} ItemRow */
 /** @typedef {{lot: string, quantity: number, exported?: number, expires?: string, expiresAt?: string}} FileLot */
-/** `warehouse` is 0 if the row has none. @typedef {{line: number, sku: string, warehouse: number, counted: number, countedAt: string, lots?: FileLot[]}} CountRow */
+/** `warehouse` is 0 if the row has none. `blocked` units have an unread lot that is recalled or expired. @typedef {{line: number, sku: string, warehouse: number, counted: number, countedAt: string, lots?: FileLot[], blocked?: number}} CountRow */
 /** The cost is an exact decimal number. @typedef {{sku: string, cost: string}} CostRow */
 
 /**

@@ -4,20 +4,22 @@ import { read, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { field, fieldRow, hint, Slip, timeOf } from "../forms/fields.js";
 import { skuDoubt } from "../forms/lookalikes.js";
+import { isAccepted } from "../forms/outcomes.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
-import { loadLaterMovements, mergeEdits } from "../imports/exported.js";
+import { AS_OF_ADVICE, loadLaterMovements, lostExportDoubt, mergeEdits, OUTDATED } from "../imports/exported.js";
 import {
   loadLots,
   lotChanges,
   omittedLots,
-  readBlockedLots,
+  readWithBlockedLots,
   refuseNewRecalls,
   unitsIn,
   UNREAD_LOTS,
 } from "../imports/file_lots.js";
 import { groupBy } from "../imports/groups.js";
+import { expectedOnHand, isSuperseded, loadSince } from "../imports/later_movements.js";
 import { unsellableStop } from "../imports/unsellable.js";
 import { withoutAdvice } from "../imports/wording.js";
 import { hasPreviousRules } from "../ledger_version.js";
@@ -26,7 +28,7 @@ import { counted, number, timeText } from "../words.js";
 import { levelsNow } from "./levels.js";
 import { retiredEverywhere } from "./retirement.js";
 import { sellableWith } from "./stock.js";
-import { newImportId, rememberImport } from "./undo.js";
+import { forgetImport, newImportId, rememberImport, settleImport } from "./undo.js";
 
 /** @typedef {import('../imports/entries.js').Entry} Entry */
 /** @typedef {import('../imports/entries.js').Pair} Pair */
@@ -123,7 +125,14 @@ async function retirementCautions(pairs) {
 function levelCautions(pairs) {
   const set = pairs.filter((pair) => pair.row.onHand !== undefined && differs(pair));
   const created = set.filter(({ stock }) => stock === undefined).length;
-  const short = set.filter(({ row, stock }) => sellableWith(stock, row.onHand ?? 0) < (stock?.reserved ?? 0)).length;
+  const short = set.filter(
+    (pair) => sellableWith(pair.stock, expectedOnHand(pair)) < (pair.stock?.reserved ?? 0),
+  ).length;
+  const belowLots = set.filter((pair) => {
+    const { hasLots = false, onHand = 0, unassigned = 0 } = pair.stock ?? {};
+    return hasLots && !pair.row.lots && expectedOnHand(pair) < Math.min(onHand, onHand - unassigned);
+  });
+  const stale = pairs.filter(({ row, stock }) => row.onHand !== undefined && isSuperseded(row, stock));
   const backorderable = set.filter(
     ({ row, stock }) => row.onHand === 0 && (row.policy.backorderLimit ?? stock?.backorderLimit ?? 0) > 0,
   ).length;
@@ -133,12 +142,16 @@ function levelCautions(pairs) {
     created > 0 &&
       `${counted(created, "stock level is", "stock levels are")} new. If you did not expect that, check the SKUs and the warehouse.`,
     short > 0 && `${counted(short, "stock level")} will have fewer units than orders have reserved.`,
+    belowLots.length > 0 &&
+      `${counted(belowLots.length, "stock level")} will have fewer units than the lots add up to, because a total changes no lot. Use “Adjust” with the lot, or count by lot. Lines: ${linesText(belowLots)}.`,
+    stale.length > 0 &&
+      `${counted(stale.length, "quantity", "quantities")} will be refused, because the stock level was set or counted after that time. Lines: ${linesText(stale)}.`,
     backorderable > 0 &&
       `${counted(backorderable, "stock level is", "stock levels are")} set to 0, but can still be backordered.`,
     keeping > 0 && `${counted(keeping, "stock level")} will also keep the blocked lots that the file omits.`,
     pairs.some(({ row }) => row.hasLotPolicy) && "The policies for lots are not imported.",
     time !== undefined &&
-      `Sales and other movements since ${otherTime ? "each row's time" : timeText(time)} are added to these quantities.`,
+      `Sales and other movements since ${otherTime ? "each row's time" : timeText(time)} are added to the file's quantities.`,
   ];
 }
 
@@ -164,7 +177,7 @@ async function limitCaution(entries) {
 function leftoversOf(entries, results) {
   /** @type {Record<string, string>} */
   const problems = {
-    VERSION_MISMATCH: "The stock level changed after the preview. Import the file again if it is still right.",
+    VERSION_MISMATCH: `The stock level changed after the preview. ${AS_OF_ADVICE}`,
     ALREADY_EXISTS: "The stock level was created after the preview.",
     AWAITS_APPROVAL: "The change is large, and awaits approval.",
   };
@@ -227,9 +240,7 @@ async function pairsOf({ levels = [], hasWarehouses }, data) {
  */
 async function planImport(form, data, onDone) {
   form.fixed = { "as-of": timeOf(data, "asOf") ?? "" };
-  const { hasUnreadLots, levels: rows = [] } = await form.rows();
-  form.blockedLots = hasUnreadLots ? await readBlockedLots(rows) : [];
-  const reading = await form.rows();
+  const reading = await readWithBlockedLots(form);
   const { levels = [], items = [], net } = reading;
   const isFeed = levels.some(({ asOf }) => asOf);
   const all = await pairsOf(reading, data);
@@ -239,6 +250,7 @@ async function planImport(form, data, onDone) {
   form.ask(reading, stops);
   refuseUnstockedPolicies(pairs);
   await refuseNewRecalls(reading, pairs);
+  await loadSince(pairs);
 
   const importId = newImportId();
   const ofLevels = levelEntries(pairs, { ...net, importId }, isFeed);
@@ -249,6 +261,7 @@ async function planImport(form, data, onDone) {
       ([reason, some]) =>
         `${counted(some.length, "row is", "rows are")} skipped, because ${reason}. Lines: ${linesText(some)}.`,
     ),
+    skipped.has(OUTDATED) && AS_OF_ADVICE,
     ofLevels.omission,
     ofItems.omission,
     reading.hasUnreadLots === true && UNREAD_LOTS,
@@ -264,7 +277,7 @@ async function planImport(form, data, onDone) {
     independent: true,
     words: `Apply ${counted(entries.length, "change")}`,
     changes: entries.flatMap(({ changes }) => changes),
-    doubts: [await skuDoubt(newSkus(entries, all))],
+    doubts: [await skuDoubt(newSkus(entries, all)), lostExportDoubt(reading, pairs)],
     cautions: [
       await limitCaution(entries),
       ...levelCautions(pairs),
@@ -279,11 +292,17 @@ async function planImport(form, data, onDone) {
       ofItems.entries.length > 0 && "Undo does not restore names and barcodes.",
     ],
     onSend: () => rememberImport(importId, form.file.name, entries.length, ofLevels.entries.length === 0),
+    onUnchanged: () => forgetImport(importId),
     done({ results = [] }) {
+      const accepted = entries.filter((_, i) => isAccepted(results[i]));
+      settleImport(importId, accepted.length, !accepted.some(({ request }) => request.importId));
       onDone([
         ...leftoversOf(entries, results),
         ...[...skipped].flatMap(([reason, some]) =>
-          some.map(({ row }) => ({ ...row, problem: `Skipped: ${reason}.` })),
+          some.map(({ row }) => ({
+            ...row,
+            problem: `Skipped: ${reason}.${reason === OUTDATED ? ` ${AS_OF_ADVICE}` : ""}`,
+          })),
         ),
       ]);
       return noticeOf(form.file.name, results);

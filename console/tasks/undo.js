@@ -49,6 +49,14 @@ export function rememberImport(importId, title, changes, isFinal) {
 /** Call it if the ledger has refused the whole import. @param {string} importId */
 export const forgetImport = (importId) => store(rememberedImports().filter((each) => each.importId !== importId));
 
+/** Records what the ledger has accepted. An import without changes is forgotten. @param {string} importId @param {number} changes @param {boolean} isFinal */
+export function settleImport(importId, changes, isFinal) {
+  const imports = rememberedImports().map((each) =>
+    each.importId === importId ? { ...each, changes, isFinal } : each,
+  );
+  store(imports.filter((each) => each.changes > 0));
+}
+
 /** The import's history rows. They follow each other closely, so the search ends at the first page without any. @param {Import} made */
 async function rowsOf({ importId, at }) {
   /** @type {HistoryRow[]} */

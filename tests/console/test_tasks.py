@@ -564,7 +564,7 @@ class Guards(Case):
         self.start_import(f"sku,on_hand\n{self.pot},30\n")
         local = f"new Date({moment}000).toLocaleString('sv').replace(' ', 'T')"
         self.page.wait(f"document.querySelector('dialog [name=asOf]').value = {local}")
-        self.preview("are added to these quantities")
+        self.preview("17 27 (+10)", "are added to the file's quantities")
         self.apply("Apply 1 change", "Imported 1 change")
         self.assertEqual(level(self.pot), [27])
 
