@@ -2,9 +2,10 @@
 // quantities for the lines of a transfer or an order.
 import { el } from "../dom.js";
 import { itemLabel } from "../items.js";
+import { ledgerNow } from "../live.js";
 import { enteredLots, LotRows } from "../lots/rows.js";
 import { firstTimeOf, lineKeyOf, unitsIn, unitsOfLine } from "../scanning/draft.js";
-import { enteredQuantity, ScanList } from "../scanning/scan_list.js";
+import { enteredQuantity, mayBeQuantity, ScanList } from "../scanning/scan_list.js";
 import { nameText, number } from "../words.js";
 import { Slip } from "./fields.js";
 
@@ -12,7 +13,8 @@ import { Slip } from "./fields.js";
 /** @typedef {import('../scanning/draft.js').Draft} Draft */
 /** @typedef {import('../scanning/draft.js').Entry} Entry */
 
-const RECOUNT_ADVICE = "Recount needed: units moved while this SKU was counted. Count all shelves, and type the total.";
+const RECOUNT_ADVICE =
+  "Recount needed: the stock changed while this SKU was counted. Count all shelves, and type the total.";
 
 /** Each scan adds a line with one unit, or one more unit to its line. Quantities can be edited. */
 export class LineEditor extends ScanList {
@@ -22,6 +24,8 @@ export class LineEditor extends ScanList {
   /** A SKU that is listed with one unit until it is scanned, edited or removed. @type {string | undefined} */
   #suggested;
   #hasQuantities;
+  /** The entry as it was when its quantity got the focus after a typed SKU. @type {Entry | undefined} */
+  #offered;
 
   /**
    * @param {Draft} draft
@@ -31,6 +35,7 @@ export class LineEditor extends ScanList {
     super(draft, options);
     this.#suggested = draft.hasUnsent ? undefined : options.suggested;
     this.#hasQuantities = !options.withoutQuantities;
+    this.onTyped = (/** @type {Entry} */ entry) => this.#offerQuantity(entry);
     this.start(this.#list, this.#suggested === undefined ? [] : [this.#suggested]);
   }
 
@@ -93,6 +98,35 @@ export class LineEditor extends ScanList {
     this.#rows.get(sku)?.input.focus();
   }
 
+  /** A person who types a SKU types its quantity next, and may have begun during the lookup. @param {Entry} entry */
+  #offerQuantity(entry) {
+    const input = this.#rows.get(entry.sku)?.input;
+    const begun = this.scanner.value;
+    const isWaiting = document.activeElement === this.scanner && mayBeQuantity(begun);
+    if (input && isWaiting && this.#hasQuantities && !entry.lot) {
+      input.focus();
+      this.#offered = entry;
+      if (begun !== "") {
+        this.scanner.value = "";
+        input.value = begun;
+        input.setSelectionRange(begun.length, begun.length);
+        input.dispatchEvent(new Event("input")); // stores it, unless the keys turn out to be a scan
+      }
+    }
+  }
+
+  /** Enter returns to the scan field. The next code may have been typed instead of a quantity. @param {HTMLInputElement} input */
+  #leaveQuantity(input) {
+    const [offered, text] = [this.#offered, input.value];
+    this.scanner.focus();
+    if (offered && !mayBeQuantity(text)) {
+      this.draft.update((content) => {
+        content.entries = content.entries.map((entry) => (entry.key === offered.key ? offered : entry));
+      });
+      this.scan(text, ledgerNow(), true);
+    }
+  }
+
   /** @param {Entry} entry @param {number} units */
   scannedText(entry, units) {
     return this.#hasQuantities ? super.scannedText(entry, units) : `${nameText(entry.sku)}: added`;
@@ -124,10 +158,12 @@ export class LineEditor extends ScanList {
 
   /** @param {string} sku */
   #addRow(sku) {
+    /** @type {HTMLInputElement} */
     const input = this.quantityInput(sku, sku, {
       hidden: !this.#hasQuantities,
       "aria-label": `Quantity of ${nameText(sku)}`,
-      onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), this.scanner.focus()),
+      onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), this.#leaveQuantity(input)),
+      onblur: () => (this.#offered = undefined),
     });
     const onclick = () => {
       this.#suggested = this.#suggested === sku ? undefined : this.#suggested;

@@ -1,25 +1,26 @@
 // Submitting the quantities of a count sheet to an open count.
 import { href } from "../address.js";
 import { readLevelHistory } from "../batches.js";
-import { readNow } from "../calls.js";
 import { el } from "../dom.js";
-import { checkField, field, fieldRow, hint, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
+import { field, fieldRow, hint, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { itemLabel } from "../items.js";
-import { readAll, readWhole } from "../paging.js";
+import { readAll } from "../paging.js";
 import { currentStore } from "../store.js";
-import { submissionBasis } from "../tasks/counts.js";
+import { STRAY_ADVICE, strayFinder } from "../tasks/count_conflicts.js";
+import { MAX_LINES_READ, openCountNow, submittedLines } from "../tasks/count_reads.js";
+import { RepeatChoices, submissionBasis } from "../tasks/count_repeats.js";
 import { levelsNow } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
-import { counted, name, nameText, number } from "../words.js";
-import { lotText, UNREAD_LOTS } from "./file_lots.js";
+import { counted, name, nameText, number, someOf } from "../words.js";
+import { lotText, readWithBlockedLots, UNREAD_LOTS } from "./file_lots.js";
 import { groupBy } from "./groups.js";
+import { unsellableStop } from "./unsellable.js";
 
 /** @typedef {import('./upload.js').CountRow} CountRow */
 /** @typedef {import('./file_form.js').FileForm} FileForm */
 
 const MAX_COUNTS_READ = 10000;
-const MAX_LINES_READ = 100000;
 const MAX_SKUS_NAMED = 20;
 const MAX_COMMAND_LOTS = 1000;
 const MINUTE_MS = 60000;
@@ -75,48 +76,67 @@ function linesOf(rows) {
   return rows[0].lots ? { lines, lots, byLot: true } : { lines };
 }
 
-/** @param {FileForm} form @param {FormData} data @returns {Promise<import('../forms/task_dialog.js').Plan>} */
-async function planSubmission(form, data) {
+/** The rows whose total would put the units of a recalled or expired lot on sale. @param {import('./upload.js').Reading} reading @param {number} warehouse */
+async function unsellableStops(reading, warehouse) {
+  const rows = (reading.counts ?? [])
+    .filter(({ blocked }) => blocked)
+    .map(({ line, sku, counted: onHand, blocked: units = 0 }) => {
+      const unsellable = { units, stop: 0, isMarks: false, isPartlyExpired: false, isCertain: false };
+      return { line, sku, warehouse, onHand, unsellable, policy: {} };
+    });
+  const levels = await levelsNow(rows);
+  const stops = [];
+  for (const [i, row] of rows.entries()) {
+    const stop = await unsellableStop(reading, { row, stock: levels[i] });
+    stops.push(...(stop ? [{ ...stop, text: `line ${row.line}: "${row.sku}" ${stop.text}` }] : []));
+  }
+  return stops;
+}
+
+/** @param {FileForm} form @param {RepeatChoices} choices @param {FormData} data @returns {Promise<import('../forms/task_dialog.js').Plan>} */
+async function planSubmission(form, choices, data) {
   const countId = textOf(data, "count");
   if (countId === "") {
     throw new Slip("No count is open in this store. Choose another store's count, or open one first.");
   }
-  const add = data.has("add");
   form.fixed = { "as-of": timeOf(data, "countedAt") ?? "" };
-  const { counts: rows = [], hasUnreadLots = false } = await form.rows();
-  /** @type {import('../messages.d.ts').GetCountResponse} */
-  const { count } = await readNow("GetCount", { countId });
-  if (count?.state !== "OPEN") {
-    throw new Slip("This count is no longer open.");
-  }
+  const reading = await readWithBlockedLots(form);
+  const { counts: rows = [], hasUnreadLots = false } = reading;
+  const count = await openCountNow(countId);
   const stray = rows.find(({ warehouse }) => warehouse !== 0 && warehouse !== count.warehouse);
   if (stray) {
     throw new Slip(
       `Line ${stray.line} is for ${warehouseName(stray.warehouse)}, but the count is for ${warehouseName(count.warehouse)}.`,
     );
   }
+  form.ask(reading, await unsellableStops(reading, count.warehouse));
   await refuseAmbiguousTimes(rows, count.warehouse);
-  const submitted = await readWhole("ListCountLines", "lines", { countId, which: "COUNTED" }, MAX_LINES_READ);
-  /** @type {Map<string, number>} */
-  const earlier = new Map(submitted.map((line) => [line.sku, line.counted]));
-  const replaced = add ? 0 : rows.filter(({ sku }) => earlier.has(sku)).length;
+  const submitted = await submittedLines(countId);
+  const earlier = new Map(submitted.map((line) => [line.sku, line]));
+  const entered = rows.map(({ sku, counted: quantity }) => ({ sku, quantity }));
+  const addedTo = await choices.addedTo(entered, earlier);
+  const replaced = rows.filter(({ sku }) => earlier.has(sku) && !addedTo.has(sku)).length;
+  const unplanned = await strayFinder(count)(rows.map(({ sku }) => sku));
+  const alike = groupBy(rows, ({ sku, countedAt }) => `${addedTo.has(sku)} ${countedAt}`);
   return {
-    steps: [...groupBy(rows, ({ countedAt }) => countedAt)].flatMap(([countedAt, all]) =>
-      partsOf(all).map((some) => ({ method: "SubmitCount", request: { countId, add, countedAt, ...linesOf(some) } })),
-    ),
+    steps: [...alike.values()].flatMap(partsOf).map((some) => {
+      const [{ sku, countedAt }] = some;
+      return { method: "SubmitCount", request: { countId, add: addedTo.has(sku), countedAt, ...linesOf(some) } };
+    }),
+    doubts: [unplanned.length > 0 && `Not in this count: ${someOf(unplanned.map(nameText))}. ${STRAY_ADVICE}`],
     basis: submissionBasis(rows, submitted),
     words: `Submit ${counted(rows.length, "SKU")}`,
     warehouse: count.warehouse,
     heads: ["Counted before", "Counted"],
     changes: rows.map((row) => {
-      const before = earlier.get(row.sku);
+      const before = earlier.get(row.sku)?.counted;
       return [
         [
           itemLabel(row.sku),
           ...(row.lots ?? []).map((lot) => el("small", {}, `${lotText(lot)}: ${number(lot.quantity)}`)),
         ],
         before === undefined ? "" : number(before),
-        number(row.counted + (add ? (before ?? 0) : 0)),
+        number(row.counted + (addedTo.get(row.sku)?.counted ?? 0)),
       ];
     }),
     cautions: [
@@ -161,15 +181,16 @@ export async function submitCountSheet(form) {
   if (proposed === undefined) {
     choices.unshift(["", "Choose…"]);
   }
+  const repeats = new RepeatChoices();
   openTask({
     title: `Submit ${form.file.name}`,
     wide: true,
     fields: [
+      repeats.node,
       form.node,
       fieldRow(selectField("Count", "count", choices, proposed), countedAt),
       ...(next === "" ? [] : [hint(`Only the first ${number(MAX_COUNTS_READ)} counts were searched for open ones.`)]),
-      checkField("Add to quantities that were submitted before, as for a second shelf", "add"),
     ],
-    plan: (data) => planSubmission(form, data),
+    plan: (data) => planSubmission(form, repeats, data),
   });
 }

@@ -48,11 +48,11 @@ async function previewLine({ sku, quantity, lots }, warehouse, hasLots, addedTo)
 /**
  * The request fields, preview rows and cautions for the lots of each line.
  * @param {EnteredLine[]} lines @param {number} warehouse
- * @param {Map<string, CountedLine>} [addedTo] the earlier submissions, unless they are replaced
+ * @param {Map<string, CountedLine>} addedTo the earlier submissions that are not replaced
  */
 export async function previewCountedLots(lines, warehouse, addedTo) {
   const levels = await levelsNow(lines.map(({ sku }) => ({ sku, warehouse })));
   return Promise.all(
-    lines.map((line, i) => previewLine(line, warehouse, levels[i]?.hasLots ?? false, addedTo?.get(line.sku))),
+    lines.map((line, i) => previewLine(line, warehouse, levels[i]?.hasLots ?? false, addedTo.get(line.sku))),
   );
 }

@@ -18,8 +18,8 @@ const MAX_PAGES = 10;
 export const draftOf = ({ countId, openedAt }) =>
   new Draft(`count ${openedAt} ${countId}`, `Count ${nameText(countId)}`, href(["count", countId]));
 
-/** @param {Draft} draft @param {Count[]} counts */
-function moveForm(draft, counts) {
+/** @param {Draft} draft @param {Count} closed @param {Count[]} counts */
+function moveForm(draft, closed, counts) {
   const choice = selectField(
     "Open count",
     "target",
@@ -29,7 +29,7 @@ function moveForm(draft, counts) {
   const move = action("Move lines", "", () => {
     const target = draftOf(counts[Number(choice.querySelector("select")?.value)]);
     try {
-      draft.moveTo(target);
+      draft.moveTo(target, Date.parse(closed.closedAt ?? ""));
       location.hash = target.address;
     } catch (error) {
       if (!(error instanceof Slip)) {
@@ -66,7 +66,7 @@ export function leftoverSection() {
       const state = JSON.stringify([text, rows.map(({ countId }) => countId)]);
       if (state !== shown) {
         shown = state; // drawing it again would reset the choice
-        fill(content, el("p", {}, text), rows.length > 0 && moveForm(draft, rows));
+        fill(content, el("p", {}, text), rows.length > 0 && moveForm(draft, count, rows));
       }
       node.hidden = false;
     },

@@ -3,7 +3,7 @@ import { href } from "../address.js";
 import { read } from "../calls.js";
 import { actorColumn, itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
-import { choice, filterForm, warehouseChoice } from "../filter.js";
+import { ask, choice, filterForm, warehouseChoice } from "../filter.js";
 import { Slip } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
 import { itemLabel } from "../items.js";
@@ -16,6 +16,7 @@ import { readAll } from "../paging.js";
 import { mayStock, mayStockSome } from "../scope.js";
 import { currentStore } from "../store.js";
 import { Table } from "../table.js";
+import { STRAY_ADVICE, strayFinder } from "../tasks/count_conflicts.js";
 import { cancelCount, openCount, submitAndPost, submitCount } from "../tasks/counts.js";
 import { warehouseName } from "../warehouse_names.js";
 import { change, counted, name, nameText, number, time, word } from "../words.js";
@@ -87,6 +88,7 @@ function entryForm(count) {
   const { countId, warehouse } = count;
   const submit = action("Submit", "", () => submitCount(countId, editor));
   const post = primaryAction("Review and post", "", () => submitAndPost(countId, editor));
+  const findStrays = strayFinder(count);
   const editor = new LineEditor(draftOf(count), {
     outlivesTask: true,
     lots: "dated",
@@ -98,6 +100,10 @@ function entryForm(count) {
           `${nameText(sku)} is not stocked in ${warehouseName(warehouse)}. Set a quantity there, and try again.`,
         );
       }
+    },
+    async question(sku) {
+      const strays = await findStrays([sku]);
+      return strays.length > 0 && `${nameText(sku)} is not in this count. ${STRAY_ADVICE}`;
     },
     onChange() {
       const { size } = new Set(editor.draft.read().entries.map(({ sku }) => sku));
@@ -208,6 +214,8 @@ export function countPage(address, again) {
   /** @type {ReturnType<typeof countParts> | undefined} */
   let parts;
   let isOpen = false;
+  /** The page has chosen the list of uncounted SKUs, and leaves it when it is empty. */
+  let showsRest = false;
   cancel.hidden = true;
   return {
     title: `Count ${nameText(countId)}`,
@@ -223,8 +231,18 @@ export function countPage(address, again) {
         if (sku && !cancel.hidden && !count.totals?.counted) {
           await listLikelyLots(draftOf(count), { sku, warehouse: count.warehouse }, signal);
         }
+        if (isOpen && !count.whole && !count.totals?.counted && !sku && !address.query.has("which")) {
+          ask(address, "which", "TO_COUNT"); // the other lists are still empty
+          showsRest = true;
+        }
         parts = countParts(count, address, again);
         fill(body, parts.entry, parts.lines);
+      }
+      if (showsRest && (!isOpen || count?.totals?.counted === count?.totals?.lines)) {
+        showsRest = false;
+        if (address.query.get("which") === "TO_COUNT") {
+          /** @type {HTMLElement | null} */ (body.querySelector('[name=which][value=""]'))?.click();
+        }
       }
       if (parts?.entry) {
         parts.entry.hidden = count?.state !== "OPEN";

@@ -9,7 +9,7 @@ import { GROUP_SEPARATOR, labelText, looksLikeGs1, parseGs1 } from "./gs1.js";
 
 /** @typedef {import('../messages.d.ts').Item} Item */
 /** @typedef {{sku: string, label: string}} Choice */
-/** `label` is the content of a GS1 barcode. @typedef {{sku: string, label?: import('./gs1.js').Label}} Match */
+/** `label` is the content of a GS1 barcode. @typedef {{sku: string, isBarcode?: boolean, label?: import('./gs1.js').Label}} Match */
 
 const MAX_MATCHES = 8;
 /** If more items match a search, its text is not known to be a unique name. */
@@ -86,7 +86,7 @@ export async function matchLabel(code) {
   if (items.length > 1) {
     throw new UnclearCode(`Several SKUs have the barcode ${label.gtin}. Choose one.`, choicesOf(items));
   }
-  return { sku: items[0].sku, label };
+  return { sku: items[0].sku, isBarcode: true, label };
 }
 
 /** A SKU wins over a barcode. @param {string} code */
@@ -130,7 +130,7 @@ export async function matchScan(scan, acceptsNew) {
   }
   const sku = code.includes(GROUP_SEPARATOR) ? undefined : await exactSku(code);
   if (sku !== undefined) {
-    return { sku };
+    return { sku, isBarcode: sku !== code };
   }
   if (looksLikeGs1(code)) {
     return matchLabel(code);

@@ -21,6 +21,9 @@ import { userName } from "../session.js";
  * @property {string} code
  * @property {number} at in ledger time
  * @property {string} [sku] the user's choice for an unclear code
+ * @property {boolean} [isTyped] it came from the scan field, and not from a scanner
+ * @property {boolean} [isQuestioned] its problem is a question whether to count it
+ * @property {boolean} [isConfirmed] the user has answered that with yes
  * @property {string} [problem] why it is not counted; it then waits for the user
  * @property {{sku: string, label: string}[]} [choices] SKUs that the user may have meant
  */
@@ -36,7 +39,9 @@ import { userName } from "../session.js";
  * @property {number} at the time of the last scan or edit
  * @property {number} [firstAt] the time of the first units in the quantity; default: `at`
  * @property {boolean} [isScanned]
- * @property {boolean} [needsRecount] units moved while it was counted
+ * @property {boolean} [isTotal] its quantity was typed
+ * @property {boolean} [isContinued] its SKU was entered again, so a typed quantity includes the earlier units
+ * @property {boolean} [needsRecount] the stock level changed while it was counted
  * @property {EntryLot} [lot]
  */
 
@@ -201,15 +206,19 @@ export class Draft {
     this.update((content) => Object.assign(content, { scans: [], entries: [] }));
   }
 
-  /** Hands the unsent scans and entries, with their times, to another list. @param {Draft} other */
-  moveTo(other) {
+  /**
+   * Hands the unsent scans and entries, with their times, to another list.
+   * @param {Draft} other
+   * @param {number} closedAt the end of this list's task. Entries belong to its time, even if the page learned of it later.
+   */
+  moveTo(other, closedAt) {
     const { scans, entries } = this.read();
     other.update((content) => {
       const shared = entries.find(({ sku }) => content.entries.some((entry) => entry.sku === sku));
       if (shared) {
         throw new Slip(`Your list for ${other.title} also has ${shared.sku}. Submit or discard that list first.`);
       }
-      content.entries.push(...entries);
+      content.entries.push(...entries.map((entry) => ({ ...entry, firstAt: Math.min(firstTimeOf(entry), closedAt) })));
       content.scans.push(...scans);
     });
     this.discard();

@@ -22,6 +22,7 @@ import { isUndecided, takeScans, unlessScanned } from "./scanner.js";
  * @property {boolean} [acceptsNew] an unknown code is offered as a new SKU
  * @property {boolean} [outlivesTask] the list is on a page, so unrecognized scans can stay in it after a submission
  * @property {(sku: string, lot?: string) => Promise<void>} [check] throws a Slip to reject a scan
+ * @property {(sku: string) => Promise<string | false>} [question] why the user must confirm a SKU that is not listed yet
  * @property {'named' | 'dated'} [lots] lines can name lots; a dated lot can be a new one
  * @property {() => void} [onChange]
  */
@@ -32,6 +33,9 @@ const VIBRATION_MS = 200;
 /** That of EAN-8. */
 const MIN_BARCODE_LENGTH = 8;
 let lists = 0;
+
+/** Whether a text can be a quantity, or its beginning, rather than a code. @param {string} text */
+export const mayBeQuantity = (text) => text.trim().length < MIN_BARCODE_LENGTH && !/\p{L}/u.test(text);
 
 /** @param {string} text @param {string} label */
 export function enteredQuantity(text, label) {
@@ -125,11 +129,19 @@ export class ScanList {
     return `${nameText(entry.sku)}: ${units}`;
   }
 
-  /** Stores a typed quantity, which replaces the scans and their times. @param {string} key @param {string} sku @param {string} quantity */
+  /** Called after a SKU or a name was typed into the scan field, and counted. @type {(entry: Entry) => void} */
+  onTyped = () => {};
+
+  /**
+   * Stores a typed quantity, which replaces the scans and their times. A running total keeps the time of its first units.
+   * @param {string} key @param {string} sku @param {string} quantity
+   */
   setQuantity(key, sku, quantity) {
     this.draft.update(({ entries }) => {
-      const edited = { id: newId(), key, sku, quantity, at: ledgerNow(), firstAt: undefined, needsRecount: undefined };
       const entry = entries.find((each) => each.key === key);
+      const isRunning = entry?.isContinued && !entry.needsRecount;
+      const start = isRunning ? {} : { firstAt: undefined, isContinued: undefined, needsRecount: undefined };
+      const edited = { id: newId(), key, sku, quantity, at: ledgerNow(), isTotal: true, ...start };
       if (entry) {
         Object.assign(entry, edited);
       } else {
@@ -166,13 +178,13 @@ export class ScanList {
 
   /* ---- for tasks ---- */
 
-  /** Stores the scan before anything else can fail. @param {string} code @param {number} at */
-  scan(code, at) {
+  /** Stores the scan before anything else can fail. @param {string} code @param {number} at @param {boolean} [isTyped] */
+  scan(code, at, isTyped) {
     if (this.node.contains(document.activeElement) && document.activeElement?.matches("input.number")) {
       this.scanner.focus({ preventScroll: true }); // digits that are typed next are not meant for that line
     }
     try {
-      this.draft.addScan({ id: newId(), code, at });
+      this.draft.addScan({ id: newId(), code, at, isTyped });
     } catch (error) {
       fill(this.waiting, `“${code}” was not counted. ${/** @type {Error} */ (error).message}`);
       navigator.vibrate?.(VIBRATION_MS);
@@ -225,7 +237,7 @@ export class ScanList {
     this.scanner.value = "";
     fill(this.suggestions);
     if (code.trim() !== "") {
-      this.scan(code, ledgerNow());
+      this.scan(code, ledgerNow(), true);
     }
   }
 
@@ -275,7 +287,19 @@ export class ScanList {
         await Promise.all([this.options.check?.(match.sku, match.label?.lot), loadItems([match.sku])]);
         this.#matches.set(key, match);
       }
-      this.#count(scan, match);
+      const isListed = this.draft.read().entries.some(({ sku }) => sku === match.sku);
+      const question = !isListed && !scan.isConfirmed && (await this.options.question?.(match.sku));
+      if (question) {
+        this.#editScans([scan], { problem: question, isQuestioned: true });
+        navigator.vibrate?.(VIBRATION_MS);
+        return;
+      }
+      // A slow scanner types into the scan field too, but it sends barcodes.
+      const isByHand = Boolean(scan.isTyped) && !match.isBarcode;
+      const entry = this.#count(scan, match, isByHand);
+      if (entry && isByHand && !this.#nextScan()) {
+        this.onTyped(entry);
+      }
     } catch (error) {
       const mayPass = error instanceof CallError && (error.isPassing || error.code === "unauthenticated");
       if (mayPass || !(error instanceof Slip || error instanceof CallError)) {
@@ -300,9 +324,11 @@ export class ScanList {
     return { lineKey, lot: unnamed || !own ? { row: unnamed?.row ?? newId(), name, expires } : own };
   }
 
-  /** @param {Scan} scan @param {Match} match */
-  #count(scan, match) {
+  /** @param {Scan} scan @param {Match} match @param {boolean} isByHand */
+  #count(scan, match, isByHand) {
     const { sku, label } = match;
+    /** @type {Entry | undefined} */
+    let entry;
     this.draft.update((content) => {
       if (!content.scans.some(({ id }) => id === scan.id)) {
         return; // another tab has counted it, or it was discarded
@@ -315,7 +341,9 @@ export class ScanList {
       const units = before?.lot?.name === "" ? earlier || 1 : earlier + 1;
       const at = Math.max(scan.at, before?.at ?? 0);
       const firstAt = before && earlier > 0 ? Math.min(scan.at, firstTimeOf(before)) : scan.at;
-      const entry = { id: newId(), ...before, key, sku, quantity: String(units), at, firstAt, isScanned: true, lot };
+      const isContinued = earlier > 0 && (isByHand || before?.isTotal || before?.isContinued);
+      const marks = { isScanned: true, isContinued };
+      entry = { id: newId(), ...before, key, sku, quantity: String(units), at, firstAt, ...marks, lot };
       content.entries = [...content.entries.filter((each) => each !== before), entry];
       content.scans = content.scans.filter(({ id }) => id !== scan.id);
       fill(
@@ -325,6 +353,7 @@ export class ScanList {
         label?.lot && !lot && " This list does not record lots.",
       );
     });
+    return entry;
   }
 
   /** @param {Scan[]} scans @param {Partial<Scan>} values */
@@ -367,21 +396,26 @@ export class ScanList {
 
   /** @param {Scan[]} scans of one code */
   #problem(scans) {
-    const { code, problem, choices = [] } = scans[0];
-    /** @param {string} label @param {string} [sku] default: the code is looked up again */
-    const retry = (label, sku) => {
+    const { code, problem, choices = [], isQuestioned } = scans[0];
+    /** @param {string} label @param {Partial<Scan>} answer without a SKU, the code is looked up again */
+    const retry = (label, answer) => {
       const onclick = () => {
-        this.#editScans(scans, { sku, problem: undefined, choices: undefined });
+        this.#editScans(scans, { ...answer, problem: undefined, choices: undefined, isQuestioned: undefined });
         this.scanner.focus();
         void this.#matchSoon();
       };
       return el("button", { type: "button", onclick }, label);
     };
-    const buttons = choices.map(({ sku, label }) => retry(label, sku));
     const dismiss = () => {
       this.draft.update((content) => (content.scans = content.scans.filter((scan) => scan.code !== code)));
       this.scanner.focus();
     };
+    const buttons = isQuestioned
+      ? [
+          el("button", { type: "button", onclick: dismiss }, "Leave it out"),
+          retry("Count it too", { isConfirmed: true }),
+        ]
+      : choices.map(({ sku, label }) => retry(label, { sku }));
     return el(
       "li",
       {},
@@ -389,7 +423,7 @@ export class ScanList {
         "div",
         { class: "answers" },
         el("span", {}, scans.length > 1 && `${scans.length} scans: `, problem),
-        buttons.length > 0 ? buttons : retry("Try again"),
+        buttons.length > 0 ? buttons : retry("Try again", { sku: undefined }),
       ),
       el("button", { type: "button", class: "quiet", "aria-label": `Dismiss ${code}`, onclick: dismiss }, "✕"),
     );

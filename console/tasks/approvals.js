@@ -7,6 +7,7 @@ import { warn } from "../notices.js";
 import { mayStock } from "../scope.js";
 import { userName } from "../session.js";
 import { change, counted, name, nameText, number, word } from "../words.js";
+import { approvalDoubts } from "./count_bookings.js";
 import { keyText, levelNotice, levelNow, levelsNow, onHandAfter, onHandText, shift, subject } from "./levels.js";
 import { availableWith, sellableWith, titleOf } from "./stock.js";
 import { markUndone, previewUndo } from "./undo.js";
@@ -140,11 +141,13 @@ async function planApproval(waiting, approver) {
     throw new Slip(ownRequestText(waiting));
   }
   const isUndo = waiting.command === "undo_import";
+  const preview = await previewOf(waiting);
   return {
     steps: [{ method: "ApproveAdjustment", request: { adjustment: waiting.adjustment } }],
     rest: isUndo ? { method: "UndoImport", request: { importId: waiting.importId } } : undefined,
     words: `Approve ${isUndo ? "undo" : change(waiting.change)}`,
-    ...(await previewOf(waiting)),
+    ...preview,
+    doubts: [...(preview.doubts ?? []), ...(await approvalDoubts([waiting]))],
     // The reply to a retry has no stock level.
     done: (outcome) =>
       isUndo
@@ -214,7 +217,7 @@ async function planApprovals(selected, approver) {
     independent: true,
     words: `Approve ${counted(approved.length, "change")}`,
     changes,
-    doubts: shortages.slice(0, MAX_REFUSALS_SHOWN),
+    doubts: [...shortages.slice(0, MAX_REFUSALS_SHOWN), ...(await approvalDoubts(approved))],
     cautions: [
       ...skipped,
       approved.some(({ transferId }) => transferId) &&

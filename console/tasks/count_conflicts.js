@@ -1,21 +1,23 @@
-// Finds the changes of a stock level that would make a count wrong, although the ledger accepts it.
+// Finds what would make a count wrong, although the ledger accepts it: units that move while they are counted, another
+// count of the same SKUs, and a SKU that the count was not opened for.
+import { href } from "../address.js";
 import { unlessDenied } from "../calls.js";
+import { Question } from "../forms/fields.js";
 import { readAll } from "../paging.js";
-import { change, nameText, number, someOf, timeText } from "../words.js";
+import { occurredMs } from "../terms.js";
+import { nameText, someOf, timeText } from "../words.js";
+import { findCounts, findLines, skusOf } from "./count_reads.js";
 import { levelsNow } from "./levels.js";
 
-/** @typedef {import('../messages.d.ts').CountedLine} CountedLine */
+/** @typedef {import('../messages.d.ts').Count} Count */
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
 /** `from` and `until` are the times at which its first and last units were counted. @typedef {{sku: string, from: number, until: number}} Period */
 
-const MAX_PAGES = 100;
-const MAX_OPEN_COUNTS = 100;
 const MAX_NAMED = 5;
 /** These correct the quantity, and move no units. */
 const CORRECTIONS = ["SET", "CORRECTION"];
 
-/** @param {HistoryRow} row */
-const occurredMs = (row) => Date.parse(row.occurredAt ?? row.time ?? "");
+/* ---- while a SKU is counted ---- */
 
 /** Those whose stock level has changed since `from`. @template {{sku: string, from: number}} T @param {T[]} lines @param {number} warehouse */
 async function changedSince(lines, warehouse) {
@@ -37,71 +39,92 @@ async function hasMoved({ sku, from, until }, warehouse) {
   return rows.length > 0 || (next !== "" && !isCovered);
 }
 
-/** The SKUs of which units moved during the counting. Nobody knows whether those were counted. @param {Period[]} periods @param {number} warehouse */
-export async function movedSkus(periods, warehouse) {
+/** The SKUs that a count has posted since their periods began. Without a difference, that leaves no history. @param {Period[]} periods @param {number} warehouse */
+async function postedMeanwhile(periods, warehouse) {
+  /** @param {Count} count */
+  const begunBefore = (count) => periods.filter(({ from }) => from <= Date.parse(count.closedAt ?? ""));
+  /** @param {Count} count */
+  const keep = (count) =>
+    count.warehouse === warehouse && Boolean(count.totals?.posted) && begunBefore(count).length > 0;
+  const skus = [];
+  for (const count of periods.length > 0 ? await findCounts(keep) : []) {
+    const lines = await unlessDenied(
+      findLines(count.countId, "COUNTED", new Set(begunBefore(count).map(({ sku }) => sku))),
+    );
+    skus.push(...(lines ?? []).filter(({ posted }) => posted).map(({ sku }) => sku));
+  }
+  return skus;
+}
+
+/**
+ * The SKUs whose quantity may not be that of all shelves at one time: units moved during the counting, or another count
+ * has posted the SKU, perhaps with its other shelves.
+ * @param {Period[]} periods @param {number} warehouse
+ */
+export async function skusToRecount(periods, warehouse) {
+  const changed = await changedSince(periods, warehouse);
+  const posted = new Set(await postedMeanwhile(changed, warehouse));
   /** @type {Set<string>} */
   const moved = new Set();
-  for (const period of await changedSince(
-    periods.filter(({ from, until }) => from < until),
-    warehouse,
-  )) {
+  for (const period of changed.filter(({ sku, from, until }) => from < until && !posted.has(sku))) {
     if (await hasMoved(period, warehouse)) {
       moved.add(period.sku);
     }
   }
-  return moved;
+  return { moved, posted };
 }
 
-/** The adjustments since a line was counted that go the same way as its difference. @param {CountedLine & {from: number}} line @param {number} warehouse @returns {Promise<HistoryRow[]>} */
-async function laterAdjustments({ sku, from, difference, countedAt }, warehouse) {
-  const request = { sku, warehouse, since: countedAt };
-  // The sums spare reading every sale of a busy SKU.
-  /** @type {{rows: import('../messages.d.ts').StockMovements[]}} */
-  const sums = await readAll("SumHistory", "stocks", request, 1);
-  if (!sums.rows[0]?.kinds.some(({ op }) => op === "ADJUST")) {
-    return [];
+/* ---- another open count ---- */
+
+/** The ids of new counts that the user wants beside an open one. @type {Set<string>} */
+const wantedAnyway = new Set();
+
+/** What an open count shares with a new one, if anything. @param {Count} open @param {string[] | null} skus */
+async function sharedPart(open, skus) {
+  if (open.whole) {
+    return "the whole warehouse";
   }
-  /** @param {HistoryRow} row */
-  const keep = (row) => row.op === "ADJUST" && occurredMs(row) > from && row.onHandChange * difference > 0;
-  return (await readAll("ListHistory", "rows", request, MAX_NAMED, undefined, { keep, maxPages: MAX_PAGES })).rows;
+  const own = (await unlessDenied(skusOf(open.countId))) ?? new Set();
+  return someOf((skus ?? [...own]).filter((sku) => own.has(sku)).map(nameText), MAX_NAMED);
 }
 
-/** Asks about each line whose difference may have been booked with Adjust already. @param {CountedLine[]} lines @param {number} warehouse */
-export async function adjustmentDoubts(lines, warehouse) {
-  const dated = lines.map((line) => ({ ...line, from: Date.parse(line.countedAt ?? "") }));
-  const doubts = [];
-  for (const line of await changedSince(dated, warehouse)) {
-    const named = (await laterAdjustments(line, warehouse)).map(
-      (row) =>
-        `${change(row.onHandChange)} as ${row.reason}${row.actor && ` by ${row.actor}`} at ${timeText(occurredMs(row))}`,
-    );
-    if (named.length > 0) {
-      doubts.push(
-        `${nameText(line.sku)} was adjusted after it was counted: ${someOf(named, MAX_NAMED)}. If those are the same units, posting books them twice. In that case, close this form and recount the SKU.`,
+/**
+ * Throws a Question if an open count covers some of these SKUs. Shelves add up only within one count.
+ * @param {string} countId of the new count @param {number} warehouse
+ * @param {string[] | null} skus null: the whole warehouse
+ * @param {Record<string, string>} query for the open count's page
+ */
+export async function offerOpenCount(countId, warehouse, skus, query) {
+  const keep = (/** @type {Count} */ count) => count.state === "OPEN" && count.warehouse === warehouse;
+  const counts = wantedAnyway.has(countId) ? [] : await findCounts(keep);
+  for (const open of counts.sort((a, b) => Number(b.whole) - Number(a.whole))) {
+    const shared = await sharedPart(open, skus);
+    if (shared !== "") {
+      const join = () => void (location.hash = href(["count", open.countId], query));
+      throw new Question(
+        `The count ${nameText(open.countId)}, opened${open.actor && ` by ${open.actor}`} at ${timeText(open.openedAt ?? "")}, already covers ${shared}. Count there too. If two counts have the same SKU, the later quantity replaces the other one.`,
+        [
+          { label: "Go to that count", choose: join, leaves: true },
+          { label: "Open another count", choose: () => void wantedAnyway.add(countId) },
+        ],
       );
     }
   }
-  return doubts;
 }
 
-/** Asks about an adjustment that an open count may book too. @param {import('./levels.js').Key} key @param {number} by */
-export async function openCountDoubts({ sku, warehouse }, by) {
-  /** @param {import('../messages.d.ts').Count} count */
-  const keep = ({ state, totals, ...count }) =>
-    state === "OPEN" && count.warehouse === warehouse && totals?.counted !== totals?.posted;
-  const counts = await readAll("ListCounts", "counts", {}, MAX_OPEN_COUNTS, undefined, { keep, maxPages: MAX_PAGES });
-  const reading = { keep: (/** @type {CountedLine} */ line) => line.sku === sku, maxPages: MAX_PAGES };
-  const doubts = [];
-  for (const { countId } of counts.rows) {
-    const request = { countId, which: "DIFFERENT" };
-    const found = await unlessDenied(readAll("ListCountLines", "lines", request, 1, undefined, reading));
-    /** @type {CountedLine | undefined} */
-    const line = found?.rows[0];
-    if (line && !line.posted && line.difference * by > 0) {
-      doubts.push(
-        `The open count ${nameText(countId)} already has this SKU: ${number(line.counted)} counted, so posting it will book ${change(line.difference)}. If these are the same units, do not adjust them too.`,
-      );
+/* ---- SKUs outside of a count ---- */
+
+export const STRAY_ADVICE =
+  "Posting sets the stock to the counted quantity, so include a SKU only if you count all its shelves.";
+
+/** Returns a function that picks the SKUs which a count does not cover. It needs no node for those that it has seen. @param {Count} count */
+export function strayFinder({ countId, whole }) {
+  /** @type {Set<string>} */
+  let known = new Set();
+  return async (/** @type {string[]} */ skus) => {
+    if (!whole && skus.some((sku) => !known.has(sku))) {
+      known = await skusOf(countId);
     }
-  }
-  return doubts;
+    return whole ? [] : skus.filter((sku) => !known.has(sku));
+  };
 }

@@ -1,6 +1,6 @@
 // Tasks of a count: open it, submit counted quantities, post the differences, or cancel it.
 import { href } from "../address.js";
-import { readNow } from "../calls.js";
+import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { checkField, field, fieldRow, Question, radioField, Slip, textOf, trimmedOf } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
@@ -10,14 +10,17 @@ import { usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse
 import { itemLabel, loadItems } from "../items.js";
 import { previewCountedLots } from "../lots/counts.js";
 import { markAdvice } from "../lots/marks.js";
-import { readAll, readWhole } from "../paging.js";
+import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { unsentText } from "../scanning/unsent.js";
 import { mayStock } from "../scope.js";
 import { userName } from "../session.js";
 import { warehouseName } from "../warehouse_names.js";
 import { change, counted, name, nameText, number, someOf } from "../words.js";
-import { adjustmentDoubts, movedSkus } from "./count_conflicts.js";
+import { postingDoubts } from "./count_bookings.js";
+import { offerOpenCount, skusToRecount } from "./count_conflicts.js";
+import { MAX_LINES_READ, openCountNow, submittedLines } from "./count_reads.js";
+import { RepeatChoices, submissionBasis } from "./count_repeats.js";
 import { levelsNow, shift, suggestId } from "./levels.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
@@ -25,8 +28,6 @@ import { levelsNow, shift, suggestId } from "./levels.js";
 /** @typedef {import('../messages.d.ts').Count} Count */
 /** @typedef {import('../messages.d.ts').CountedLine} CountedLine */
 
-/** A preview reads no more lines than this. */
-const MAX_LINES_READ = 100000;
 /** Of one command. */
 const MAX_NAMED_LINES = 10000;
 
@@ -36,16 +37,6 @@ const countLink = (countId) => el("a", { href: href(["count", countId]) }, name(
 /** @param {string} countId @param {string} which @param {number} [count] @returns {Promise<{rows: CountedLine[], next: string}>} */
 const readLines = (countId, which, count = MAX_LINES_READ) =>
   readAll("ListCountLines", "lines", { countId, which }, count);
-
-/** The linearizable read also brings this node up to date for the lines. @param {string} countId */
-async function openCountNow(countId) {
-  /** @type {import('../messages.d.ts').GetCountResponse} */
-  const { count } = await readNow("GetCount", { countId });
-  if (count?.state !== "OPEN") {
-    throw new Slip("This count is no longer open.");
-  }
-  return count;
-}
 
 /* ---- open ---- */
 
@@ -72,19 +63,25 @@ export async function planCount(countId, warehouse, skus, strict, query = {}) {
       `${nameText(missing)} is not stocked in ${warehouseName(warehouse)}. Remove it, or choose another warehouse.`,
     );
   }
+  const inUse = `There is already a count named ${nameText(countId)}. Choose another name.`;
+  /** @type {import('../messages.d.ts').GetCountResponse | undefined} */
+  const existing = await unlessDenied(readNow("GetCount", { countId }));
+  if (existing?.count) {
+    throw new Slip(inUse);
+  }
+  await offerOpenCount(countId, warehouse, skus, query);
   /** @type {Change[]} */
   const lines = (skus ?? []).map((sku) => [itemLabel(sku), "", "to count"]);
   return {
     steps: [{ method: "OpenCount", request: { countId, warehouse, strict, lines: skus?.map((sku) => ({ sku })) } }],
-    basis: "", // the ledger refuses an id that is in use
+    basis: "", // planning again finds a count that was opened meanwhile
     words: skus ? `Open count of ${counted(skus.length, "SKU")}` : "Open count",
     changes: [[`Count of ${skus ? "some" : "all"} SKUs in ${warehouseName(warehouse)}`, "", "open"], ...lines],
     done() {
       location.hash = href(["count", countId], query);
       return ["Count ", countLink(countId), " is open. Sales continue while you count."];
     },
-    refused: ({ verdict }) =>
-      verdict === "ALREADY_EXISTS" && `There is already a count named ${nameText(countId)}. Choose another name.`,
+    refused: ({ verdict }) => verdict === "ALREADY_EXISTS" && inUse,
   };
 }
 
@@ -128,15 +125,12 @@ export function openCount() {
 
 /* ---- submit ---- */
 
-/** @param {Set<string>} skus */
-const recountText = (skus) =>
-  `Count again, because units moved during the counting: ${someOf([...skus].map(nameText))}. Type the total of all shelves, and let it replace any earlier quantity.`;
-
-/** The basis of a submission: what others have submitted for its SKUs. @param {{sku: string}[]} lines @param {CountedLine[]} submitted */
-export function submissionBasis(lines, submitted) {
-  const skus = new Set(lines.map(({ sku }) => sku));
-  const earlier = submitted.filter(({ sku }) => skus.has(sku));
-  return JSON.stringify(earlier.map((line) => [line.sku, line.counted, line.countedAt, line.actor, line.posted]));
+/** @param {{moved: Set<string>, posted: Set<string>}} causes */
+function recountText({ moved, posted }) {
+  /** @param {Set<string>} skus @param {string} cause */
+  const sentence = (skus, cause) =>
+    skus.size > 0 ? `Count again, because ${cause}: ${someOf([...skus].map(nameText))}. ` : "";
+  return `${sentence(moved, "units moved during the counting")}${sentence(posted, "another count has posted a quantity meanwhile")}Type the total of all shelves, and let it replace any earlier quantity.`;
 }
 
 /**
@@ -156,42 +150,38 @@ function submissionSteps(request, { sku, quantity, firstAt, at }, openedAt) {
   return [step(request, quantity, at), ...(from < at ? [start] : [])];
 }
 
-/** @param {string} countId @param {LineEditor} editor @param {HTMLElement} choice of what to do with earlier quantities @param {FormData} data @returns {Promise<Plan>} */
-async function planSubmission(countId, editor, choice, data) {
+/** @param {string} countId @param {LineEditor} editor @param {RepeatChoices} choices @returns {Promise<Plan>} */
+async function planSubmission(countId, editor, choices) {
   const entered = await editor.lines();
   if (entered.length === 0) {
     throw new Slip("Scan or enter at least one SKU first.");
   }
   const { openedAt = "", warehouse } = await openCountNow(countId);
-  const submitted = await readWhole("ListCountLines", "lines", { countId, which: "COUNTED" }, MAX_LINES_READ);
+  const submitted = await submittedLines(countId);
   const earlier = new Map(submitted.map((line) => [line.sku, line]));
-  const repeated = entered.filter(({ sku }) => earlier.has(sku)).length;
-  if (repeated > 0 && !data.has("earlier")) {
-    choice.hidden = false;
-    throw new Slip(
-      `${counted(repeated, "SKU was", "SKUs were")} submitted before. Choose whether to add or to replace.`,
-    );
-  }
-  const add = textOf(data, "earlier") === "add";
+  const addedTo = await choices.addedTo(entered, earlier);
   const dated = entered.map((line) => ({ ...line, at: Math.max(line.at, Date.parse(openedAt)) }));
   const periods = dated.map(({ sku, firstAt, at }) => {
-    const otherShelf = (add && Date.parse(earlier.get(sku)?.countedAt ?? "")) || at;
+    const otherShelf = Date.parse(addedTo.get(sku)?.countedAt ?? "") || at;
     return { sku, from: Math.min(firstAt, otherShelf), until: Math.max(at, otherShelf) };
   });
-  const moved = await movedSkus(periods, warehouse);
-  editor.markForRecount(moved);
-  const lines = dated.filter(({ sku }) => !moved.has(sku));
+  const causes = await skusToRecount(periods, warehouse);
+  const leftOut = new Set([...causes.moved, ...causes.posted]);
+  editor.markForRecount(leftOut);
+  const lines = dated.filter(({ sku }) => !leftOut.has(sku));
   if (lines.length === 0) {
-    throw new Slip(recountText(moved));
+    throw new Slip(recountText(causes));
   }
-  const replaced = add ? 0 : lines.filter(({ sku }) => earlier.has(sku)).length;
-  const byLot = await previewCountedLots(lines, warehouse, add ? earlier : undefined);
+  const replaced = lines.filter(({ sku }) => earlier.has(sku) && !addedTo.has(sku)).length;
+  const byLot = await previewCountedLots(lines, warehouse, addedTo);
   const unmatched = editor.draft.read().scans.length;
   return {
     warehouse,
-    steps: lines.flatMap((line, i) => submissionSteps({ countId, add, ...byLot[i].fields }, line, openedAt)),
-    basis: submissionBasis(entered, submitted) + [...moved].join(),
-    leavesOut: moved,
+    steps: lines.flatMap((line, i) =>
+      submissionSteps({ countId, add: addedTo.has(line.sku), ...byLot[i].fields }, line, openedAt),
+    ),
+    basis: submissionBasis(entered, submitted) + [...leftOut].join(),
+    leavesOut: leftOut,
     words: `Submit ${counted(lines.length, "SKU")}`,
     heads: ["Counted before", "Counted"],
     changes: lines.flatMap(({ sku, quantity }, i) => {
@@ -200,13 +190,13 @@ async function planSubmission(countId, editor, choice, data) {
       const total = [
         itemLabel(sku),
         before === undefined ? "" : number(before),
-        number(quantity + (add ? (before ?? 0) : 0)),
+        number(quantity + (addedTo.get(sku)?.counted ?? 0)),
       ];
       return [total, ...byLot[i].changes];
     }),
     cautions: [
       ...byLot.flatMap(({ cautions }) => cautions),
-      moved.size > 0 && `This leaves out ${counted(moved.size, "SKU")}. ${recountText(moved)}`,
+      leftOut.size > 0 && `This leaves out ${counted(leftOut.size, "SKU")}. ${recountText(causes)}`,
       replaced > 0 && `This replaces the earlier quantity of ${counted(replaced, "SKU")}.`,
       unmatched > 0 &&
         `This leaves out ${counted(unmatched, "unmatched scan")}, which you can still resolve on the page.`,
@@ -215,27 +205,22 @@ async function planSubmission(countId, editor, choice, data) {
       `Submitted ${counted(lines.length, "SKU")} to count `,
       countLink(countId),
       ".",
-      moved.size > 0 && ` ${recountText(moved)}`,
+      leftOut.size > 0 && ` ${recountText(causes)}`,
     ],
   };
 }
 
 /** @param {string} countId @param {LineEditor} editor @param {() => void} [next] */
 export function submitCount(countId, editor, next) {
-  const choice = radioField("Quantities that were submitted before", "earlier", [
-    ["add", "Add: more units"],
-    ["replace", "Replace: a recount"],
-  ]);
-  choice.hidden = true;
-  choice.querySelector("input")?.removeAttribute("checked"); // either default would miscount silently
+  const choices = new RepeatChoices();
   openTask({
     title: `Submit to count ${nameText(countId)}`,
     about: `Count ${nameText(countId)}`,
     list: editor,
-    fields: [choice],
+    fields: [choices.node],
     skipsForm: true,
     next,
-    plan: (data) => planSubmission(countId, editor, choice, data),
+    plan: () => planSubmission(countId, editor, choices),
   });
 }
 
@@ -306,7 +291,7 @@ async function planPosting(countId, editor, actor, refused) {
     posted.filter((line) => line.byLot).map(({ sku }) => sku),
     warehouse,
   );
-  const doubts = await adjustmentDoubts(different, warehouse);
+  const { doubts, caution } = await postingDoubts(different, warehouse);
   await refuseUnsent(countId, editor); // scans may have arrived during the reads
   return {
     steps: [
@@ -326,7 +311,8 @@ async function planPosting(countId, editor, actor, refused) {
     cautions: [
       all.next !== "" && `This preview covers only the first ${number(MAX_LINES_READ)} counted SKUs.`,
       uncounted.rows.length > 0 &&
-        `${uncounted.next ? "More than " : ""}${counted(uncounted.rows.length, "SKU was", "SKUs were")} not counted, and will not be changed.`,
+        `${uncounted.next ? "More than " : ""}${counted(uncounted.rows.length, "SKU was", "SKUs were")} not counted, and will not be changed: ${someOf(uncounted.rows.map(({ sku }) => nameText(sku)))}.`,
+      caution,
       short.length > 0 && `${counted(short.length, "stock level")} will have fewer units than orders have reserved.`,
       own.length > 0 ? `${waits} The count stays open for that.` : "Posting closes the count.",
     ],

@@ -28,7 +28,7 @@ import { isBlocked, readLotStock } from "../lots/records.js";
 import { mayEditSomeItems } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText, number } from "../words.js";
-import { openCountDoubts } from "./count_conflicts.js";
+import { openCountDoubts } from "./count_bookings.js";
 import { levelNotice, levelNow, movementRows, onHandAfter, onHandText, shift } from "./levels.js";
 import { quotasNow } from "./quotas.js";
 import { isRetired } from "./retirement.js";
@@ -410,6 +410,7 @@ export async function planMark(key, data, lot) {
       ...(row ? [shift(`Lot ${nameText(lot)}`, row.quantity, to === "DISCARD" ? -quantity : 0)] : []),
       ...(await availableRows(stock, sellable)),
     ],
+    doubts: to === "DISCARD" ? await openCountDoubts(key, -quantity) : [],
     cautions: [
       to === "DISCARD" && (await limitCaution(quantity)),
       overcommitCaution(stock, missing),

@@ -35,6 +35,7 @@ class Task:
     entered: str = ""  # into the scan field
     file: str = ""
     within: str = "main"
+    selected: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 def lines(quantity: int) -> list[dict[str, object]]:
@@ -188,6 +189,8 @@ class TaskCase(TeamCase):
             user.page.locate("dialog [name=count]").select_option(self.tag)
         for name, value in self.filled(task.fields).items():
             user.page.locate(f"dialog [name={name}]").fill(str(value))
+        for name, option in task.selected.items():
+            user.select(name, option)
         if task.entered and task.address != COUNT:
             user.enter(self.sku)
         if task.button == "Open count" and user.page.run("document.querySelector('dialog [value=all]').disabled"):

@@ -6,6 +6,7 @@ import io
 import re
 
 import test_files  # first: it finds the harness
+from team_case import TeamCase
 from test_files import NewNode, Uploading
 
 import harness  # isort: skip
@@ -103,6 +104,77 @@ class Edits(NewNode, Exporting):
         self.preview("Apply 1 change")
         self.apply()
         self.assertEqual(self.levels(), {"00417": 36, "MUG": 36, "POT": 35})
+
+    def inspect(self, name):
+        TeamCase.inspect(self, self.user, name)
+
+    def test_an_edit_whose_row_has_sold_is_imported_with_its_time(self):
+        content = self.export("As shown").replace(",30,30,", ",30,35,")
+        self.start_import(content)
+        self.enter_now("asOf")
+        field = "document.querySelector('dialog [name=asOf]')"
+        edited_at = self.page.run(f"{field}.value")
+        self.page.run(f"{field}.value = ''")
+        self.preview("30 35 (+5)")
+        self.holdfast("order", "sell", "o", "POT=1")
+        self.assertIn("1 change was not applied", self.apply())
+        self.user.sees("“Quantities as of”")
+        self.user.sees("No imports were made from this browser")
+        self.inspect("import-refused")
+
+        self.start_import(content)
+        self.user.press("Continue", "dialog")
+        self.user.sees("“Quantities as of”", "dialog > .told")
+        self.page.run(f"{field}.value = {edited_at!r}")
+        self.preview("29 34 (+5)")
+        self.inspect("import-as-of")
+        self.apply()
+        self.assertEqual(self.levels()["POT"], 34)
+        self.user.sees("Undo", "[aria-label=Imports] tbody")
+
+    def test_an_export_without_its_last_column_is_questioned(self):
+        exports = [self.export(kind) for kind in ("For programs", "As shown")]
+        self.holdfast("order", "sell", "o", "MUG=4")
+        for content in exports:
+            self.start_import("".join(line.rpartition(",")[0] + "\n" for line in content.splitlines()))
+            self.preview("36 40 (+4)")
+            self.user.sees("It replaces 1 quantity, which undoes", "dialog .doubts")
+            self.inspect("import-lost-column")
+            self.page.run("document.querySelector('dialog').close()")
+        self.start_import("sku,name,on_hand,available\nMUG,Mug,40,40\n")
+        self.preview("36 40 (+4)")
+        self.assertIsNone(self.page.run("document.querySelector('dialog .doubts')"))
+
+    def test_a_total_below_the_lots_gets_a_caution(self):
+        self.holdfast("import", "-", stdin=LOTS.replace(b"2020", b"2098"))
+        content = self.export("As shown")
+        for total, is_below in ((12, True), (16, False)):
+            self.start_import(content.replace(",15,15,", f",15,{total},"))
+            self.preview(f"15 {total}")
+            self.assertEqual("fewer units than the lots add up to" in self.page.text("dialog .preview"), is_below)
+            self.inspect(f"import-lots-{total}")
+            self.page.run("document.querySelector('dialog').close()")
+
+    def test_a_count_sheet_is_compared_with_blocked_lots_and_with_its_count(self):
+        self.holdfast("stock", "set", "M", 3, "--lot", "L1")
+        self.holdfast("lot", "block", "M", "L1")
+        self.holdfast("count", "open", "c", "M", "MUG")
+        self.holdfast("count", "submit", "c", "MUG=30", "--actor", "Bob")
+        self.upload(b"sku,lot,counted\nM,L1,5\nMUG,,10\nPOT,,1\n", "count")
+        self.enter_now("countedAt")
+        self.user.press("Continue", "dialog")
+        self.user.sees("recalled or expired lot", ".file-form")
+        self.inspect("sheet-blocked-lot")
+        self.answer(["--ignore", "lot"])
+        self.user.press("Continue", "dialog")
+        self.user.sees("Bob counted 30", "dialog .repeats")
+        self.inspect("sheet-add-or-replace")
+        self.user.choose("Add")
+        self.preview("30 40", "Not in this count: POT.")
+        self.user.tick("dialog [name=isChecked]")
+        self.apply()
+        lines = self.rows("count", "show", "c", "-o", "json")[1:]
+        self.assertEqual({line["sku"]: line["counted"] for line in lines}, {"M": 5, "MUG": 40, "POT": 1})
 
     def test_a_repeated_import_does_not_undo_a_sale(self):
         content = self.export("As shown").replace(",30,30,", ",30,35,")

@@ -37,7 +37,7 @@ class Counts(TeamCase):
         harness.instant()
         self.sell(1, skus[1])
         self.enter("bob", dict.fromkeys(skus, 4))
-        bob.choose("Add")
+        bob.press("Add all", "dialog")
         self.preview(bob, f"units moved during the counting: {skus[1]}.")
         self.apply(bob, "Submitted 2 SKUs")
         self.command("PostCount", countId=self.tag)
