@@ -424,7 +424,7 @@ class Names(MistakeCase):
                 return sum(map(int, re.findall(r'_count{method="[^"]*ListHistory".* (\d+)', reply.read().decode())))
 
         before = searches()
-        self.warned("stock history --actor nobody-", 'no changes by "nobody-" were found; --actor must match')
+        self.assertIn('no changes by "nobody-" were found', self.do("stock history --actor nobody-").stderr)
         self.assertEqual(searches() - before, 1)
 
     def lookups(self):

@@ -203,8 +203,7 @@ void warn_about_unknown_names(struct cli *cli)
     }
     /* Only another search of the whole history could tell whether the actor exists. */
     if (actor != NULL) {
-        cli_note(cli,
-                 "warning: no changes by \"%s\" were found; --actor must match the name exactly",
+        cli_note(cli, "no changes by \"%s\" were found; --actor must match the name exactly",
                  actor);
     }
     check_warehouse(cli);
