@@ -92,6 +92,15 @@ hf_verdict level_read_history(struct level_read *read, int64_t since_ms, int64_t
     return read_in_batches(read, read_history, &reader);
 }
 
+unsigned history_age_group(int64_t now_ms, int64_t since_ms)
+{
+    unsigned group = 0;
+    for (int64_t hours = (now_ms - since_ms) / 3600000; hours > 0; hours /= 2) {
+        group++;
+    }
+    return group;
+}
+
 /* ---- lots ---- */
 
 static struct level_lot_rows *lots_at(const struct level_read *read, uint32_t level)

@@ -31,6 +31,12 @@ typedef void (*history_visit)(void *user, uint32_t level, const hf_v1_history_ro
 [[nodiscard]] hf_verdict level_read_history(struct level_read *read, int64_t since_ms,
                                             int64_t until_ms, history_visit visit, void *user);
 
+/* One read has one since_ms, so a single old time would fetch old rows for all its stock levels.
+ * Read together only those of one group, whose ages differ at most twofold, or are below an hour.
+ */
+constexpr unsigned HISTORY_AGE_GROUPS = 64;
+unsigned history_age_group(int64_t now_ms, int64_t since_ms);
+
 /* The rows of one stock level, all from one read. The unassigned units, if any, come last. */
 struct level_lot_rows {
     const hf_v1_lot_stock *const *items;

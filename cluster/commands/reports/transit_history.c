@@ -226,10 +226,18 @@ static hf_verdict read_ends(struct transit_history *history, struct transit_line
     struct line_scan scan = {.history = history, .lines = lines, .count = count};
     const hf_v1_list_history_request range = begin_scan(&scan, nullptr);
     struct level_read read = {.cli = history->cli, .options = &history->cli->reading.options};
+    struct id_table skus = {};
+    for (size_t i = 0; i < count; i++) {
+        id_table_add(&skus, bytes_of_string(lines[i]->sku));
+    }
     for (uint32_t i = 0; i < history->ends.count; i++) {
         const hf_stock_key end = stock_keys_at(&history->ends, i);
-        stock_keys_add(&read.levels, bytes_of_string(end.sku), end.warehouse);
+        uint32_t number;
+        if (id_table_find(&skus, bytes_of_string(end.sku), &number)) {
+            stock_keys_add(&read.levels, bytes_of_string(end.sku), end.warehouse);
+        }
     }
+    id_table_free(&skus);
     hf_verdict verdict =
         level_read_history(&read, range.since_ms, range.until_ms, visit_end, &scan);
     if (verdict != HF_OK) {
@@ -237,6 +245,25 @@ static hf_verdict read_ends(struct transit_history *history, struct transit_line
     }
     history->purged_ms = MAX(history->purged_ms, read.incomplete_until_ms);
     level_read_free(&read);
+    return verdict;
+}
+
+static hf_verdict read_ends_by_age(struct transit_history *history, struct transit_line **lines,
+                                   size_t count)
+{
+    struct transit_line **chosen = (struct transit_line **)memory_alloc(count * sizeof(void *));
+    int64_t now_ms = clock_wall_ms();
+    hf_verdict verdict = HF_OK;
+    for (unsigned group = 0; verdict == HF_OK && group < HISTORY_AGE_GROUPS; group++) {
+        size_t size = 0;
+        for (size_t i = 0; i < count; i++) {
+            if (history_age_group(now_ms, lines[i]->since_ms) == group) {
+                chosen[size++] = lines[i];
+            }
+        }
+        verdict = size > 0 ? read_ends(history, chosen, size) : HF_OK;
+    }
+    free((void *)chosen);
     return verdict;
 }
 
@@ -248,7 +275,7 @@ static hf_verdict read_lines(struct transit_history *history, struct transit_lin
         return HF_OK;
     }
     qsort((void *)lines, count, sizeof(void *), compare_lines);
-    hf_verdict verdict = read_ends(history, lines, count);
+    hf_verdict verdict = read_ends_by_age(history, lines, count);
     size_t lacking = 0;
     for (size_t i = 0; i < count; i++) {
         if (lines[i]->arrivals_read != lines[i]->arrived) {

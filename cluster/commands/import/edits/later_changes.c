@@ -43,14 +43,15 @@ static void visit_row(void *by_level, uint32_t level, const hf_v1_history_row *r
     }
 }
 
-bool later_changes_read(struct later_changes *all, size_t count, struct cli *cli)
+static bool read_group(struct later_changes *all, size_t count, struct cli *cli, int64_t now_ms,
+                       unsigned group)
 {
     struct level_read read = {.cli = cli};
     struct later_changes **by_level = (struct later_changes **)memory_alloc(count * sizeof(void *));
     int64_t since_ms = INT64_MAX;
     for (size_t i = 0; i < count; i++) {
         const hf_v1_stock *stock = all[i].stock;
-        if (stock != nullptr) {
+        if (stock != nullptr && history_age_group(now_ms, all[i].as_of_ms) == group) {
             by_level[stock_keys_add(&read.levels, bytes_of_string(stock->sku), stock->warehouse)] =
                 &all[i];
             since_ms = MIN(since_ms, all[i].as_of_ms);
@@ -60,6 +61,16 @@ bool later_changes_read(struct later_changes *all, size_t count, struct cli *cli
         &read, level_read_history(&read, since_ms, 0, visit_row, (void *)by_level));
     free((void *)by_level);
     level_read_free(&read);
+    return is_read;
+}
+
+bool later_changes_read(struct later_changes *all, size_t count, struct cli *cli)
+{
+    int64_t now_ms = clock_wall_ms();
+    bool is_read = true;
+    for (unsigned group = 0; is_read && group < HISTORY_AGE_GROUPS; group++) {
+        is_read = read_group(all, count, cli, now_ms, group);
+    }
     return is_read;
 }
 
