@@ -16,6 +16,7 @@ FILE_KINDS = harness.SOURCES / "cluster/commands/import/guards/unread_columns.h"
 FEW, MANY = 3, 30
 REFUSED = 1
 BY_LOT = "sku,lot,expires,on_hand"
+TRANSFERS = "transfer_id,sku,from_warehouse,to_warehouse,in_transit,created_at"
 # The reports that need more than their name.
 REPORTS = {
     "value": "--costs {costs}",
@@ -79,6 +80,9 @@ class Shop:
         self.calls[name] = dict(self.counters() - before)
         self.case.assertTrue(self.calls[name], name)
         return done
+
+    def calls_of(self, name, method):
+        return sum(count for each, count in self.calls[name].items() if each.endswith(method))
 
     def load(self, kind, name, path, options="", status=0, token=None):
         """Imports the file after a dry run. Returns the summary."""
@@ -152,8 +156,7 @@ class Shop:
         self.load("FILE_HOLDS", "exported orders", self.write(exported))
 
     def transfers(self):
-        header = "transfer_id,sku,from_warehouse,to_warehouse,in_transit,created_at"
-        path = self.file(header, f"truck-{{i}},S{{i}},1,2,2,{harness.instant()}")
+        path = self.file(TRANSFERS, f"truck-{{i}},S{{i}},1,2,2,{harness.instant()}")
         self.load("FILE_TRANSFERS", "transfers", path)
         self.in_transit_at = harness.instant()
         self.batch("transfer receive truck-{i}")
@@ -220,7 +223,39 @@ class Calls(harness.TestCase):
         path = shop.write("order,sku,quantity\n" + "".join(f"{each},S,1\n" for each in (100, "100a", 999, "999a")))
         summary = json.loads(shop.step("holds", f"import {path} --dry-run -o json").stdout)
         self.assertEqual((summary["held"], summary["unchanged"]), (2, 2))
-        self.assertEqual([count for method, count in shop.calls["holds"].items() if "GetOrder" in method], [2])
+        self.assertEqual(shop.calls_of("holds", "GetOrder"), 2)
+
+    def test_a_few_transfers_do_not_list_all_others(self):
+        shop = Shop(self, 2100, ["admin"])
+        shop.node.run("stock", "set", "S", "5000")
+        shipped = harness.instant()
+        shop.node.run("import", shop.file(TRANSFERS, f"{{w}},S,1,2,1,{shipped}"))
+        shop.node.run("transfer", "receive", "998")
+        rows = "".join(f"\n{each},S,1,2,1,{shipped}" for each in (100, "100a", 998, 999, "999a"))
+        done = shop.step("transfers", f"import {shop.write(TRANSFERS + rows)} --dry-run -o json")
+        summary = json.loads(done.stdout)
+        self.assertEqual((summary["created"], summary["unchanged"]), (2, 3))
+        self.assertEqual(shop.calls_of("transfers", "ListTransfers"), 2)
+
+    def test_a_batch_of_transfers_keeps_a_new_level_of_a_retired_sku_retired(self):
+        shop = Shop(self, 1, ["admin"])
+        shop.batch("stock set X 5 --warehouse 2", "stock retire X --warehouse 2")
+        shipped = harness.instant()
+        shop.node.run("import", shop.write(f"{TRANSFERS}\nD1,X,0,4,1,{shipped}\nT1,X,2,3,1,{shipped}\n"))
+        levels = csv.DictReader(io.StringIO(shop.node.run("export", "stock")))
+        retired = {level["warehouse"]: level["retired"] for level in levels}
+        self.assertEqual((retired["2"], retired["4"]), ("1", "1"))
+
+    def test_an_old_row_of_a_feed_does_not_fetch_the_old_history_of_others(self):
+        shop = Shop(self, 2100, ["admin"])
+        shop.node.run("stock", "set", "OLD", "5", "--as-of", "3d")
+        shop.node.run("stock", "set", "BUSY", "5")
+        shop.batch("stock adjust BUSY +1 --reason RECEIVE")
+        now_ms = odd_instant_ms()
+        shop.node.run("order", "sell", "later", "OLD=1", "BUSY=1")
+        path = shop.write(f"sku,on_hand,damaged,as_of\nOLD,9,1,{iso(now_ms - 2 * 86400000)}\nBUSY,9,1,{iso(now_ms)}\n")
+        shop.step("feed", f"import {path} --dry-run", REFUSED)
+        self.assertEqual(shop.calls_of("feed", "ListHistory"), 2)
 
     def test_every_export_and_report_is_covered(self):
         commands = re.findall(r"(?m)^  (import|export|report)(?: (\S+))?  ", harness.holdfast("--help").stdout)

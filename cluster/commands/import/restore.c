@@ -224,6 +224,12 @@ static hf_verdict execute(struct cli *cli, struct buffer *commands, struct error
 static hf_verdict wrap_and_execute(const struct restoration *restoration, struct cli *cli,
                                    const hf_stock_list *levels, struct error *why)
 {
+    for (size_t i = 0; restoration->refuses_retired && levels != NULL && i < levels->count; i++) {
+        if (levels->items[i].verdict == HF_OK && hf_stock_message_at(levels, i)->retired) {
+            error_set(why, "the batch needs a retired stock level");
+            return HF_BATCH_REFUSED;
+        }
+    }
     struct wrapping wrapping = {0};
     hf_verdict verdict = wrap_warehouses(&wrapping, restoration, cli);
     for (size_t i = 0; levels != NULL && i < levels->count; i++) {

@@ -1,9 +1,8 @@
 /*
  * order_search.c - see order_search.h.
  *
- * The ledger's orders are listed by id, which is enough for a new ledger. A busy one has far more
- * orders than the caller, so the list ends before it costs more than it can save. Each later id
- * then needs its own call. Those calls are divided among threads, to hide their latency.
+ * Each id that the list of orders does not cover (listed_ids.h) needs its own call. Those calls are
+ * divided among threads, to hide their latency.
  *
  * A thread stops at its first failed call. If several threads fail, only one error is reported.
  */
@@ -13,20 +12,12 @@
 
 #include "base/id_table.h"
 #include "base/limits.h"
-#include "cli/pages.h"
+#include "cli/listed_ids.h"
 #include "commands/admin/every_node.h"
 #include "output/readable.h"
 
 #define THREAD_COUNT 16
 static_assert(THREAD_COUNT <= NODES_MAX, "all threads must be able to run at once");
-
-/* A page of the list costs about as much as this many single lookups. */
-constexpr size_t LOOKUPS_PER_PAGE = 100;
-
-struct listed {
-    bool is_complete;
-    char last_id[LIMIT_ID_BYTES + 1]; /* the list has covered the ids up to this one */
-};
 
 /* A stale read may be answered by any node. That is safe if the caller gave a log index, because
  * min_log_index makes the node first catch up to that index. */
@@ -38,11 +29,10 @@ static hf_call_options options_of(const struct order_search *search)
 
 /* `items` has the item of each number in `ids`. Returns false after reporting a failed call. */
 static bool read_pages(const struct order_search *search, const struct id_table *ids,
-                       const size_t *items, struct listed *listed)
+                       const size_t *items, struct listed_ids *listed)
 {
     struct cli *cli = search->cli;
     const hf_call_options options = options_of(search);
-    size_t pages_left = ids->count / LOOKUPS_PER_PAGE + 1;
     bool is_read = true;
     for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
         hf_order_list *page;
@@ -58,15 +48,14 @@ static bool read_pages(const struct order_search *search, const struct id_table 
             if (id_table_find(ids, bytes_of_string(order->order_id), &number)) {
                 search->on_found(search->user, items[number], order, hf_order_message_at(page, i));
             }
-            snprintf(listed->last_id, sizeof listed->last_id, "%s", order->order_id);
+            listed_ids_add(listed, order->order_id);
         }
-        listed->is_complete = !pages.more;
-        pages.more = pages.more && --pages_left > 0;
+        listed_ids_end_page(listed, &pages);
     }
     return is_read;
 }
 
-static bool list_orders(const struct order_search *search, struct listed *listed)
+static bool list_orders(const struct order_search *search, struct listed_ids *listed)
 {
     struct id_table ids = {};
     size_t *items = memory_alloc((search->count + 1) * sizeof *items);
@@ -76,7 +65,8 @@ static bool list_orders(const struct order_search *search, struct listed *listed
             items[id_table_add(&ids, bytes_of_string(id))] = i;
         }
     }
-    bool is_read = ids.count <= 1 || read_pages(search, &ids, items, listed);
+    *listed = listed_ids_for(ids.count);
+    bool is_read = listed->pages_left == 0 || read_pages(search, &ids, items, listed);
     id_table_free(&ids);
     free(items);
     return is_read;
@@ -84,7 +74,7 @@ static bool list_orders(const struct order_search *search, struct listed *listed
 
 struct range {
     const struct order_search *search;
-    const struct listed *listed;
+    const struct listed_ids *listed;
     size_t first;
     size_t end;
     hf_verdict failure;     /* HF_OK if no call has failed */
@@ -98,7 +88,7 @@ static void look_up_range(void *item)
     const hf_call_options options = options_of(search);
     for (size_t i = range->first; i < range->end; i++) {
         const char *id = search->id(search->user, i);
-        if (id == NULL || strcmp(id, range->listed->last_id) <= 0) {
+        if (id == NULL || listed_ids_cover(range->listed, id)) {
             continue;
         }
         hf_order *order;
@@ -115,7 +105,7 @@ static void look_up_range(void *item)
     }
 }
 
-static bool look_up_others(const struct order_search *search, const struct listed *listed)
+static bool look_up_others(const struct order_search *search, const struct listed_ids *listed)
 {
     struct range ranges[THREAD_COUNT];
     bool answered = true;
@@ -142,6 +132,6 @@ static bool look_up_others(const struct order_search *search, const struct liste
 
 bool order_search_run(const struct order_search *search)
 {
-    struct listed listed = {};
+    struct listed_ids listed = {};
     return list_orders(search, &listed) && (listed.is_complete || look_up_others(search, &listed));
 }

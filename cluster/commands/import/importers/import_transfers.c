@@ -13,7 +13,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "cli/pages.h"
+#include "cli/listed_ids.h"
 #include "commands/import/import.h"
 #include "commands/import/lot_rows.h"
 #include "commands/import/restore.h"
@@ -211,9 +211,8 @@ static void note_existing(struct transfers_import *run, const hf_v1_transfer_on_
     }
 }
 
-/* Sets the presence of the transfers that are among the ledger's closed or open ones. Returns false
- * after reporting a failed call. */
-static bool find_existing(struct transfers_import *run, bool closed)
+/* Returns false after reporting a failed call. */
+static bool list_existing(struct transfers_import *run, bool closed, struct listed_ids *listed)
 {
     struct cli *cli = run->import->cli;
     hf_v1_list_transfers_request list = {
@@ -230,6 +229,39 @@ static bool find_existing(struct transfers_import *run, bool closed)
         }
         for (size_t i = 0; is_read && i < page->count; i++) {
             note_existing(run, page->items[i], closed);
+            listed_ids_add(listed, page->items[i]->transfer_id);
+        }
+        listed_ids_end_page(listed, &pages);
+    }
+    return is_read;
+}
+
+static bool get_existing(struct transfers_import *run, const char *id, bool closed)
+{
+    struct cli *cli = run->import->cli;
+    const hf_v1_get_transfer_request get = {
+        .size = sizeof get, .transfer_id = id, .closed = closed};
+    hf_v1_get_transfer_response *reply;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, nullptr, &reply));
+    if (verdict < 0) {
+        cli_fail_call(cli, verdict, reply->message, nullptr);
+    } else if (verdict == HF_OK) {
+        note_existing(run, reply->transfer, closed);
+    }
+    hf_free(reply);
+    return verdict >= 0;
+}
+
+/* Sets the presence of the transfers that are among the ledger's closed or open ones. Returns false
+ * after reporting a failed call. */
+static bool find_existing(struct transfers_import *run, bool closed)
+{
+    struct listed_ids listed = listed_ids_for(run->ids.count);
+    bool is_read = listed.pages_left == 0 || list_existing(run, closed, &listed);
+    for (uint32_t i = 0; is_read && i < run->ids.count; i++) {
+        const char *id = id_table_text(&run->ids, i);
+        if (transfer_at(run, i)->presence == TRANSFER_ABSENT && !listed_ids_cover(&listed, id)) {
+            is_read = get_existing(run, id, closed);
         }
     }
     return is_read;
@@ -327,7 +359,7 @@ static bool ship(struct transfers_import *run, const uint32_t *numbers, size_t c
     struct error why;
     hf_verdict verdict;
     do {
-        struct restoration restoration = {};
+        struct restoration restoration = {.refuses_retired = count > 1};
         for (size_t i = 0; i < count; i++) {
             add_shipment(&restoration, id_table_text(&run->ids, numbers[i]),
                          transfer_at(run, numbers[i]));
