@@ -71,7 +71,12 @@ export function batched(readOne, readMany, kindOf) {
 
 /** @param {HistoryRequest} request @param {AbortSignal} [signal] @returns {Promise<History>} */
 async function historyOfOne({ count, op, ...request }, signal) {
-  const { rows, next } = await readAll("ListHistory", "rows", request, count, signal);
+  const { rows, next } = await readAll("ListHistory", "rows", { ...request, op }, count, signal).catch((error) => {
+    if (op && error instanceof CallError && error.code === "invalid_argument") {
+      return readAll("ListHistory", "rows", request, count, signal); // a node of the previous release lacks `op`
+    }
+    throw error;
+  });
   return { rows: rows.filter((row) => !op || row.op === op), isPartial: next !== "" };
 }
 

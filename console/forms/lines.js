@@ -123,7 +123,9 @@ export class LineEditor extends ScanList {
       this.draft.update((content) => {
         content.entries = content.entries.map((entry) => (entry.key === offered.key ? offered : entry));
       });
-      this.scan(text, ledgerNow(), true);
+      this.scan(text, ledgerNow(), { isTyped: true });
+    } else if (offered && /^\d+$/.test(text) && text !== offered.quantity) {
+      this.scan(text, ledgerNow(), { isTyped: true, quantityOf: offered });
     }
   }
 

@@ -51,6 +51,7 @@ import { cautionsAbout, checkSteps, doubtsAbout } from "./review.js";
  *   order, a transfer or a count must have one. Take it from that document, so that other sales do not disturb it.
  * @property {(string | false)[]} [doubts] likely mistakes, which the user must confirm
  * @property {boolean} [withoutActor] as in a Task, if it depends on the input
+ * @property {string[]} [doubtCauses] compared instead of `doubts`, if their texts change while the shop trades
  * @property {Set<string>} [leavesOut] the SKUs whose entries stay in the task's list
  * @property {number} [warehouse] of lines that name none, or in which a receipt arrives
  * @property {string} words the label of the button: "Set to 12"
@@ -369,7 +370,7 @@ class TaskDialog {
       return true;
     }
     /** @param {Plan} each */
-    const basisOf = (each) => JSON.stringify([each.basis, each.doubts]);
+    const basisOf = (each) => JSON.stringify([each.basis, each.doubtCauses ?? each.doubts]);
     this.#isChecking = true;
     try {
       this.task.list?.draft.checkUnsent(entries);

@@ -7,12 +7,12 @@ import { openTask } from "../forms/task_dialog.js";
 import { itemLabel } from "../items.js";
 import { readAll } from "../paging.js";
 import { currentStore } from "../store.js";
-import { STRAY_ADVICE, strayFinder } from "../tasks/count_conflicts.js";
+import { strayDoubt } from "../tasks/count_conflicts.js";
 import { MAX_LINES_READ, openCountNow, submittedLines } from "../tasks/count_reads.js";
 import { RepeatChoices, submissionBasis } from "../tasks/count_repeats.js";
 import { levelsNow } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
-import { counted, name, nameText, number, someOf } from "../words.js";
+import { counted, name, nameText, number } from "../words.js";
 import { lotText, readWithBlockedLots, UNREAD_LOTS } from "./file_lots.js";
 import { groupBy } from "./groups.js";
 import { unsellableStop } from "./unsellable.js";
@@ -116,14 +116,13 @@ async function planSubmission(form, choices, data) {
   const entered = rows.map(({ sku, counted: quantity }) => ({ sku, quantity }));
   const addedTo = await choices.addedTo(entered, earlier);
   const replaced = rows.filter(({ sku }) => earlier.has(sku) && !addedTo.has(sku)).length;
-  const unplanned = await strayFinder(count)(rows.map(({ sku }) => sku));
   const alike = groupBy(rows, ({ sku, countedAt }) => `${addedTo.has(sku)} ${countedAt}`);
   return {
     steps: [...alike.values()].flatMap(partsOf).map((some) => {
       const [{ sku, countedAt }] = some;
       return { method: "SubmitCount", request: { countId, add: addedTo.has(sku), countedAt, ...linesOf(some) } };
     }),
-    doubts: [unplanned.length > 0 && `Not in this count: ${someOf(unplanned.map(nameText))}. ${STRAY_ADVICE}`],
+    doubts: [await strayDoubt(count, rows)],
     basis: submissionBasis(rows, submitted),
     words: `Submit ${counted(rows.length, "SKU")}`,
     warehouse: count.warehouse,

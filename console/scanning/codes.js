@@ -104,6 +104,10 @@ async function exactSku(code) {
   return (await isItem(code)) ? code : undefined;
 }
 
+/** Whether a text is a SKU or a barcode. @param {string} code */
+export const isKnownCode = async (code) =>
+  (await isStocked(code)) || (await itemsWithBarcode(code)).length > 0 || isItem(code);
+
 /** The SKU of the only item with exactly this name, in any case. @param {string} text */
 async function skuNamed(text) {
   if (!/[\p{L}\p{N}]/u.test(text)) {

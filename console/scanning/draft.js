@@ -24,6 +24,7 @@ import { userName } from "../session.js";
  * @property {boolean} [isTyped] it came from the scan field, and not from a scanner
  * @property {boolean} [isQuestioned] its problem is a question whether to count it
  * @property {boolean} [isConfirmed] the user has answered that with yes
+ * @property {Entry} [quantityOf] the code was taken as the quantity of this entry, which is kept as it was before
  * @property {string} [problem] why it is not counted; it then waits for the user
  * @property {{sku: string, label: string}[]} [choices] SKUs that the user may have meant
  */
@@ -39,6 +40,7 @@ import { userName } from "../session.js";
  * @property {number} at the time of the last scan or edit
  * @property {number} [firstAt] the time of the first units in the quantity; default: `at`
  * @property {boolean} [isScanned]
+ * @property {boolean} [isConfirmed] the user wants its SKU in this list, although it was questioned
  * @property {boolean} [isTotal] its quantity was typed
  * @property {boolean} [isContinued] its SKU was entered again, so a typed quantity includes the earlier units
  * @property {boolean} [needsRecount] the stock level changed while it was counted
@@ -218,7 +220,13 @@ export class Draft {
       if (shared) {
         throw new Slip(`Your list for ${other.title} also has ${shared.sku}. Submit or discard that list first.`);
       }
-      content.entries.push(...entries.map((entry) => ({ ...entry, firstAt: Math.min(firstTimeOf(entry), closedAt) })));
+      content.entries.push(
+        ...entries.map((entry) => ({
+          ...entry,
+          isConfirmed: undefined,
+          firstAt: Math.min(firstTimeOf(entry), closedAt),
+        })),
+      );
       content.scans.push(...scans);
     });
     this.discard();

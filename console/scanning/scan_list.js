@@ -6,8 +6,8 @@ import { parseQuantity, Slip } from "../forms/fields.js";
 import { loadItems } from "../items.js";
 import { ledgerNow } from "../live.js";
 import { counted, nameText } from "../words.js";
-import { matchesOf, matchScan, UnclearCode } from "./codes.js";
-import { firstTimeOf, lotEntries, lotKey, unitsOfLine, whenDraftsChange } from "./draft.js";
+import { isKnownCode, matchesOf, matchScan, UnclearCode } from "./codes.js";
+import { firstTimeOf, lotEntries, lotKey, unitsIn, unitsOfLine, whenDraftsChange } from "./draft.js";
 import { expiryOf, labelText } from "./gs1.js";
 import { isUndecided, takeScans, unlessScanned } from "./scanner.js";
 
@@ -178,13 +178,13 @@ export class ScanList {
 
   /* ---- for tasks ---- */
 
-  /** Stores the scan before anything else can fail. @param {string} code @param {number} at @param {boolean} [isTyped] */
-  scan(code, at, isTyped) {
+  /** Stores the scan before anything else can fail. @param {string} code @param {number} at @param {Pick<Scan, 'isTyped' | 'quantityOf'>} [origin] */
+  scan(code, at, origin) {
     if (this.node.contains(document.activeElement) && document.activeElement?.matches("input.number")) {
       this.scanner.focus({ preventScroll: true }); // digits that are typed next are not meant for that line
     }
     try {
-      this.draft.addScan({ id: newId(), code, at, isTyped });
+      this.draft.addScan({ id: newId(), code, at, ...origin });
     } catch (error) {
       fill(this.waiting, `“${code}” was not counted. ${/** @type {Error} */ (error).message}`);
       navigator.vibrate?.(VIBRATION_MS);
@@ -237,7 +237,7 @@ export class ScanList {
     this.scanner.value = "";
     fill(this.suggestions);
     if (code.trim() !== "") {
-      this.scan(code, ledgerNow(), true);
+      this.scan(code, ledgerNow(), { isTyped: true });
     }
   }
 
@@ -280,6 +280,10 @@ export class ScanList {
   /** Throws a CallError if the scan has to wait for the node. @param {Scan} scan */
   async #match(scan) {
     try {
+      if (scan.quantityOf) {
+        await this.#checkQuantity(scan, scan.quantityOf);
+        return;
+      }
       const key = JSON.stringify([scan.code, scan.sku]);
       const known = this.#matches.get(key);
       const match = known ?? (await matchScan(scan, this.options.acceptsNew ?? false));
@@ -309,6 +313,30 @@ export class ScanList {
       this.#editScans([scan], { problem, choices: error instanceof UnclearCode ? error.choices : [] });
       navigator.vibrate?.(VIBRATION_MS);
     }
+  }
+
+  /** A number after a typed SKU is its quantity. If it is a known code too, only the user can tell. @param {Scan} scan @param {Entry} entry */
+  async #checkQuantity(scan, { sku }) {
+    if (await isKnownCode(scan.code)) {
+      this.#editScans([scan], {
+        problem: `“${scan.code}” is also a SKU or a barcode. Is it the quantity of ${nameText(sku)}?`,
+      });
+      navigator.vibrate?.(VIBRATION_MS);
+    } else {
+      this.draft.update((content) => (content.scans = content.scans.filter(({ id }) => id !== scan.id)));
+    }
+  }
+
+  /** Takes back the quantities that were codes. Units that were scanned since stay. @param {Scan[]} scans */
+  #restoreQuantities(scans) {
+    this.draft.update(({ entries }) => {
+      for (const { code, quantityOf } of scans) {
+        const entry = entries.find(({ key }) => key === quantityOf?.key);
+        if (entry && quantityOf && unitsIn(entry) >= Number(code)) {
+          Object.assign(entry, { id: newId(), quantity: String(unitsIn(entry) - Number(code) + unitsIn(quantityOf)) });
+        }
+      }
+    });
   }
 
   /** The row for a scanned lot: one without a name, or else the lot's own. @param {Entry[]} entries @param {Match} match */
@@ -342,7 +370,7 @@ export class ScanList {
       const at = Math.max(scan.at, before?.at ?? 0);
       const firstAt = before && earlier > 0 ? Math.min(scan.at, firstTimeOf(before)) : scan.at;
       const isContinued = earlier > 0 && (isByHand || before?.isTotal || before?.isContinued);
-      const marks = { isScanned: true, isContinued };
+      const marks = { isScanned: true, isContinued, isConfirmed: scan.isConfirmed ?? before?.isConfirmed };
       entry = { id: newId(), ...before, key, sku, quantity: String(units), at, firstAt, ...marks, lot };
       content.entries = [...content.entries.filter((each) => each !== before), entry];
       content.scans = content.scans.filter(({ id }) => id !== scan.id);
@@ -396,11 +424,18 @@ export class ScanList {
 
   /** @param {Scan[]} scans of one code */
   #problem(scans) {
-    const { code, problem, choices = [], isQuestioned } = scans[0];
+    const { code, problem, choices = [], isQuestioned, quantityOf } = scans[0];
     /** @param {string} label @param {Partial<Scan>} answer without a SKU, the code is looked up again */
     const retry = (label, answer) => {
       const onclick = () => {
-        this.#editScans(scans, { ...answer, problem: undefined, choices: undefined, isQuestioned: undefined });
+        this.#restoreQuantities(scans);
+        this.#editScans(scans, {
+          ...answer,
+          quantityOf: undefined,
+          problem: undefined,
+          choices: undefined,
+          isQuestioned: undefined,
+        });
         this.scanner.focus();
         void this.#matchSoon();
       };
@@ -410,12 +445,12 @@ export class ScanList {
       this.draft.update((content) => (content.scans = content.scans.filter((scan) => scan.code !== code)));
       this.scanner.focus();
     };
-    const buttons = isQuestioned
-      ? [
-          el("button", { type: "button", onclick: dismiss }, "Leave it out"),
-          retry("Count it too", { isConfirmed: true }),
-        ]
-      : choices.map(({ sku, label }) => retry(label, { sku }));
+    const decline = (/** @type {string} */ label) => el("button", { type: "button", onclick: dismiss }, label);
+    const buttons = [
+      ...(quantityOf ? [decline("It is the quantity"), retry("It is the next SKU", {})] : []),
+      ...(isQuestioned ? [decline("Leave it out"), retry("Count it too", { isConfirmed: true })] : []),
+      ...choices.map(({ sku, label }) => retry(label, { sku })),
+    ];
     return el(
       "li",
       {},

@@ -15,15 +15,15 @@ import { keyText, levelsNow } from "./levels.js";
 /** @typedef {import('../messages.d.ts').CountedLine} CountedLine */
 /** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
 /** A stock level, and the time from which its history is wanted. @typedef {import('./levels.js').Key & {from: number}} Since */
-/** `by` changes the quantity on hand at the time `at`. @typedef {import('./levels.js').Key & {by: number, at: number, text: string}} Booking */
+/** `by` changes the quantity on hand at the time `at`. @typedef {import('./levels.js').Key & {by: number, at: number, actor: string, text: string}} Booking */
 /** What a count has found, in total and for each lot. @typedef {{at: number, differences: number[]}} Finding */
 
 const BOOKING_OPS = ["ADJUST", "WRITE_OFF", "RETURN", "TRANSFER_IN", "TRANSFER_OUT"];
-const MAX_PAGES = 100;
 const MAX_HISTORY_ROWS = 50000;
 const MAX_PENDING = 1000;
 const MAX_NAMED_BOOKINGS = 5;
 const MAX_NAMED_LINES = 20;
+const TOO_MANY = "There are too many bookings to check them all against the count. Check the history first.";
 
 /** The rule. @param {Finding} finding @param {{by: number, at: number}} booking */
 const mayRepeat = ({ at, differences }, booking) =>
@@ -44,50 +44,35 @@ const findingOfLine = ({ countedAt, difference, lotDifferences }) => findingOf(c
 const bookingText = (what, { reason, actor }, at) =>
   `${what}${reason && ` as ${reason}`}${actor && ` by ${actor}`} at ${timeText(at)}`;
 
-/** Leaves out the stock levels whose sums have none of these operations, which spares reading their sales. @param {Since[]} levels @param {string[]} ops */
-async function levelsWith(levels, ops) {
+/**
+ * The rows with these operations, by keyText. A list for each operation leaves out the sales, however many there are.
+ * @param {Since[]} levels the earliest one of a stock level last @param {string[]} ops
+ */
+async function rowsWith(levels, ops) {
   const stocks = await levelsNow(levels);
   const changed = levels.filter(({ from }, i) => Date.parse(stocks[i]?.updatedAt ?? "") >= from);
-  if (changed.length === 0) {
-    return [];
-  }
-  const [{ sku, warehouse }] = changed;
-  const request = {
-    sku: changed.length === 1 ? sku : "",
-    warehouse: changed.every((level) => level.warehouse === warehouse) ? warehouse : 0,
-    since: new Date(changed.reduce((min, { from }) => Math.min(min, from), Infinity)).toISOString(),
+  /** @param {Since} level */
+  const listsOf = ({ sku, warehouse, from }) => {
+    const request = { sku, warehouse, since: new Date(from).toISOString(), count: MAX_HISTORY_ROWS };
+    return Promise.all(ops.map((op) => readLevelHistory({ ...request, op })));
   };
-  /** @param {import('../messages.d.ts').StockMovements} sums */
-  const keep = ({ kinds }) => kinds.some(({ op }) => ops.includes(op));
-  const sums = await readAll("SumHistory", "stocks", request, Infinity, undefined, { keep, maxPages: MAX_PAGES });
-  const found = new Set(sums.rows.map(keyText));
-  return sums.next === "" ? changed.filter((level) => found.has(keyText(level))) : changed;
-}
-
-/** The rows with these operations, by keyText. @param {Since[]} levels the earliest one of a stock level last @param {string[]} ops */
-async function rowsWith(levels, ops) {
-  const wanted = await levelsWith(levels, ops);
-  const histories = await Promise.all(
-    wanted.map(({ sku, warehouse, from }) =>
-      readLevelHistory({ sku, warehouse, since: new Date(from).toISOString(), count: MAX_HISTORY_ROWS }),
-    ),
-  );
+  const lists = await Promise.all(changed.map(listsOf));
   return {
-    found: new Map(histories.map(({ rows }, i) => [keyText(wanted[i]), rows.filter(({ op }) => ops.includes(op))])),
-    isComplete: !histories.some(({ isPartial }) => isPartial),
+    found: new Map(lists.map((own, i) => [keyText(changed[i]), own.flatMap(({ rows }) => rows)])),
+    isComplete: !lists.flat().some(({ isPartial }) => isPartial),
   };
 }
 
 /** @param {import('../messages.d.ts').HistoryRow} row @returns {Booking} */
 function bookingOfRow(row) {
-  const { sku, warehouse, onHandChange: by, orderId } = row;
+  const { sku, warehouse, onHandChange: by, orderId, actor } = row;
   const what = `${activityName(row)} ${change(by)}${orderId && ` (${nameText(orderId)})`}`;
-  return { sku, warehouse, by, at: occurredMs(row), text: bookingText(what, row, occurredMs(row)) };
+  return { sku, warehouse, by, at: occurredMs(row), actor, text: bookingText(what, row, occurredMs(row)) };
 }
 
 /** The movements that an approval books as of the request. A pending set replaces a count instead. @param {WaitingAdjustment} waiting @returns {Promise<Booking[]>} */
 async function bookingsOfPending(waiting) {
-  const { sku, warehouse, command, change: by, transferId } = waiting;
+  const { sku, warehouse, command, change: by, transferId, actor } = waiting;
   const at = Date.parse(waiting.askedAt ?? "");
   if (command === "receive_transfer" && by > 0) {
     // The request shows only its largest line.
@@ -95,13 +80,18 @@ async function bookingsOfPending(waiting) {
     const reply = await unlessDenied(read("GetTransfer", { transferId }));
     const skus = new Set([sku, ...(reply?.transfer?.lines ?? []).map((line) => line.sku)]);
     const text = bookingText(`pending receipt (${nameText(transferId)})`, waiting, at);
-    return [...skus].map((each) => ({ sku: each, warehouse, by, at, text }));
+    return [...skus].map((each) => ({ sku: each, warehouse, by, at, actor, text }));
   }
-  const isWriteOff = command === "mark_stock" && by < 0;
-  const text = bookingText(`pending ${isWriteOff ? "write-off" : "adjustment"} ${change(by)}`, waiting, at);
-  return isWriteOff || (!waiting.set && ["", "adjust_stock"].includes(command))
-    ? [{ sku, warehouse, by, at, text }]
-    : [];
+  /** @type {Record<string, string | false>} */
+  const kinds = {
+    "": !waiting.set && "adjustment",
+    adjust_stock: "adjustment",
+    mark_stock: by < 0 && "write-off",
+    transfer: "transfer",
+    ship_transfer: "transfer",
+  };
+  const text = bookingText(`pending ${kinds[command]} ${change(by)}`, waiting, at);
+  return kinds[command] ? [{ sku, warehouse, by, at, actor, text }] : [];
 }
 
 /** @param {WaitingAdjustment[]} pending */
@@ -122,10 +112,10 @@ function doubtsOf(texts, advice) {
 
 /* ---- before a count is posted ---- */
 
-/** @param {CountedLine[]} lines with a difference @param {number} warehouse */
+/** `causes` names each SKU and user once, so that a series of returns is questioned only once. @param {CountedLine[]} lines with a difference @param {number} warehouse */
 export async function postingDoubts(lines, warehouse) {
   if (lines.length === 0) {
-    return { doubts: [], caution: /** @type {const} */ (false) };
+    return { doubts: [], causes: [] };
   }
   const keep = (/** @type {WaitingAdjustment} */ waiting) => waiting.warehouse === warehouse;
   // The pending ones come first, so that one that is approved meanwhile is not missed.
@@ -133,25 +123,29 @@ export async function postingDoubts(lines, warehouse) {
   const pending = await bookingsOfAll(waiting.rows);
   const levels = lines.map((line) => ({ sku: line.sku, warehouse, from: findingOfLine(line).at }));
   const { found, isComplete } = await rowsWith(levels, BOOKING_OPS);
-  const texts = lines.flatMap((line, i) => {
+  const suspects = lines.map((line, i) => {
     const booked = (found.get(keyText(levels[i])) ?? []).map(bookingOfRow);
-    const named = [...booked, ...pending.filter(({ sku }) => sku === line.sku)]
-      .filter((booking) => mayRepeat(findingOfLine(line), booking))
-      .map(({ text }) => text);
-    return named.length > 0 ? `${nameText(line.sku)}, after it was counted: ${someOf(named, MAX_NAMED_BOOKINGS)}.` : [];
+    const all = [...booked, ...pending.filter(({ sku }) => sku === line.sku)];
+    return all.filter((booking) => mayRepeat(findingOfLine(line), booking)).sort((a, b) => a.at - b.at);
   });
+  const texts = suspects
+    .filter((own) => own.length > 0)
+    .map((own) => {
+      const named = own.map(({ text }) => text);
+      return `${nameText(own[0].sku)}, after it was counted: ${someOf(named, MAX_NAMED_BOOKINGS)}.`;
+    });
+  const advice =
+    "If the count found the same units, posting books them twice. In that case, close this form and recount the SKU.";
+  const unchecked = isComplete ? [] : [TOO_MANY];
   return {
-    doubts: doubtsOf(
-      texts,
-      "If the count found the same units, posting books them twice. In that case, close this form and recount the SKU.",
-    ),
-    caution: !isComplete && "The history since the counting is too long to find every later booking.",
+    doubts: [...unchecked, ...doubtsOf(texts, advice)],
+    causes: [...unchecked, ...new Set(suspects.flat().map(({ sku, actor }) => `${sku}\n${actor}`))],
   };
 }
 
 /* ---- before a booking is made or approved ---- */
 
-/** @param {Omit<Booking, 'text'>[]} bookings */
+/** @param {Omit<Booking, 'actor' | 'text'>[]} bookings */
 async function openCountTexts(bookings) {
   const counts = await findCounts(
     ({ state, totals, warehouse }) =>
@@ -176,8 +170,8 @@ async function openCountTexts(bookings) {
 async function postedCountTexts(bookings) {
   const levels = bookings.map(({ sku, warehouse, at }) => ({ sku, warehouse, from: at }));
   levels.sort((a, b) => b.from - a.from);
-  const { found } = await rowsWith(levels, ["COUNT"]);
-  return bookings.flatMap((booking) =>
+  const { found, isComplete } = await rowsWith(levels, ["COUNT"]);
+  const texts = bookings.flatMap((booking) =>
     (found.get(keyText(booking)) ?? [])
       .filter((row) => Date.parse(row.time ?? "") >= booking.at)
       .filter((row) => mayRepeat(findingOf(row.occurredAt ?? row.time, row.onHandChange, row.lots), booking))
@@ -186,6 +180,7 @@ async function postedCountTexts(bookings) {
           `The count ${nameText(row.orderId)} has booked ${change(row.onHandChange) || "a change of lots"} for ${nameText(row.sku)} since this was requested.`,
       ),
   );
+  return isComplete ? texts : [TOO_MANY, ...texts];
 }
 
 /** For a correction that is booked now. @param {import('./levels.js').Key} key @param {number} by */

@@ -128,3 +128,9 @@ export function strayFinder({ countId, whole }) {
     return whole ? [] : skus.filter((sku) => !known.has(sku));
   };
 }
+
+/** @param {Count} count @param {{sku: string}[]} lines to be submitted */
+export async function strayDoubt(count, lines) {
+  const strays = await strayFinder(count)(lines.map(({ sku }) => sku));
+  return strays.length > 0 && `Not in this count: ${someOf(strays.map(nameText))}. ${STRAY_ADVICE}`;
+}

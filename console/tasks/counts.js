@@ -18,7 +18,7 @@ import { userName } from "../session.js";
 import { warehouseName } from "../warehouse_names.js";
 import { change, counted, name, nameText, number, someOf } from "../words.js";
 import { postingDoubts } from "./count_bookings.js";
-import { offerOpenCount, skusToRecount } from "./count_conflicts.js";
+import { offerOpenCount, skusToRecount, strayDoubt } from "./count_conflicts.js";
 import { MAX_LINES_READ, openCountNow, submittedLines } from "./count_reads.js";
 import { RepeatChoices, submissionBasis } from "./count_repeats.js";
 import { levelsNow, shift, suggestId } from "./levels.js";
@@ -156,7 +156,8 @@ async function planSubmission(countId, editor, choices) {
   if (entered.length === 0) {
     throw new Slip("Scan or enter at least one SKU first.");
   }
-  const { openedAt = "", warehouse } = await openCountNow(countId);
+  const count = await openCountNow(countId);
+  const { openedAt = "", warehouse } = count;
   const submitted = await submittedLines(countId);
   const earlier = new Map(submitted.map((line) => [line.sku, line]));
   const addedTo = await choices.addedTo(entered, earlier);
@@ -174,6 +175,7 @@ async function planSubmission(countId, editor, choices) {
   }
   const replaced = lines.filter(({ sku }) => earlier.has(sku) && !addedTo.has(sku)).length;
   const byLot = await previewCountedLots(lines, warehouse, addedTo);
+  const confirmed = new Set(editor.reviewed.filter(({ isConfirmed }) => isConfirmed).map(({ sku }) => sku));
   const unmatched = editor.draft.read().scans.length;
   return {
     warehouse,
@@ -182,6 +184,12 @@ async function planSubmission(countId, editor, choices) {
     ),
     basis: submissionBasis(entered, submitted) + [...leftOut].join(),
     leavesOut: leftOut,
+    doubts: [
+      await strayDoubt(
+        count,
+        lines.filter(({ sku }) => !confirmed.has(sku)),
+      ),
+    ],
     words: `Submit ${counted(lines.length, "SKU")}`,
     heads: ["Counted before", "Counted"],
     changes: lines.flatMap(({ sku, quantity }, i) => {
@@ -291,7 +299,7 @@ async function planPosting(countId, editor, actor, refused) {
     posted.filter((line) => line.byLot).map(({ sku }) => sku),
     warehouse,
   );
-  const { doubts, caution } = await postingDoubts(different, warehouse);
+  const { doubts, causes } = await postingDoubts(different, warehouse);
   await refuseUnsent(countId, editor); // scans may have arrived during the reads
   return {
     steps: [
@@ -305,6 +313,7 @@ async function planPosting(countId, editor, actor, refused) {
       different.map(({ sku, difference, lotDifferences }) => [sku, difference, lotDifferences]),
     ]),
     doubts,
+    doubtCauses: causes,
     words: `Post ${counted(different.length, "difference")}`,
     heads: ["On hand", "New"],
     changes: different.flatMap(postedRows),
@@ -312,7 +321,6 @@ async function planPosting(countId, editor, actor, refused) {
       all.next !== "" && `This preview covers only the first ${number(MAX_LINES_READ)} counted SKUs.`,
       uncounted.rows.length > 0 &&
         `${uncounted.next ? "More than " : ""}${counted(uncounted.rows.length, "SKU was", "SKUs were")} not counted, and will not be changed: ${someOf(uncounted.rows.map(({ sku }) => nameText(sku)))}.`,
-      caution,
       short.length > 0 && `${counted(short.length, "stock level")} will have fewer units than orders have reserved.`,
       own.length > 0 ? `${waits} The count stays open for that.` : "Posting closes the count.",
     ],

@@ -3,6 +3,7 @@
 
 import concurrent.futures
 import dataclasses
+import datetime
 import pathlib
 import sys
 import threading
@@ -187,8 +188,67 @@ class Bookings(CountCase):
         ann.page.tab.on("request", lambda request: calls.append(request.url))
         ann.press("Review and post")
         ann.sees("The same applies to 280 more SKUs", DOUBTS)
-        self.assertLessEqual(sum(url.endswith("History") for url in calls), 4)
+        self.assertLessEqual(sum(url.endswith("History") for url in calls), 5, "one for each operation")
         self.assertIn("and 280 more", self.post_on_command_line(self.tag))
+
+    def test_a_write_off_is_found_behind_an_hour_of_sales(self) -> None:
+        ann = self.user("ann")
+        self.stock(100000)
+        self.open_count(self.tag, self.sku)
+        self.command("SubmitCount", countId=self.tag, lines=self.lines(99998))
+        harness.instant()
+        for batch in range(12):
+            sales = [{"orderId": f"{self.tag}-{batch}-{i}", "lines": self.lines(1)} for i in range(6000)]
+            self.call("Execute", commands=[{"deductNow": sale} for sale in sales])
+        self.command("MarkStock", sku=self.sku, quantity=2, fromCondition="SELLABLE", discard=True)
+        self.assertEqual(self.on_hand(), 100000 - 72000 - 2)
+        ann.start(f"#/count/{self.tag}", "Review and post")
+        ann.sees("after it was counted: write-off \u22122", DOUBTS)
+        self.assertNotIn("too many", ann.page.text(DOUBTS))
+
+    def test_a_series_of_returns_is_questioned_once(self) -> None:
+        ann = self.user("ann")
+        self.stock(10)
+        self.command("DeductNow", orderId=self.tag, lines=self.lines(5))
+        self.open_count(self.tag, self.sku)
+        self.command("SubmitCount", countId=self.tag, lines=self.lines(6))
+        ann.start(f"#/count/{self.tag}", "Review and post")
+        ann.sees("Post 1 difference", "dialog .preview")
+        self.command("ReturnOrder", orderId=self.tag, lines=self.lines(1))
+        self.confirm(ann)
+        ann.sees("after it was counted: return +1", DOUBTS)
+        self.command("ReturnOrder", orderId=self.tag, lines=self.lines(1))
+        ann.tick("dialog [name=isChecked]")
+        self.apply(ann, "was posted")
+
+    def test_a_lot_is_compared_although_the_total_is_right(self) -> None:
+        ann = self.user("ann")
+        self.command(
+            "SetStock", sku=self.sku, onHand=8, lots=[{"lot": "L1", "quantity": 4}, {"lot": "L2", "quantity": 4}]
+        )
+        self.open_count(self.tag, self.sku)
+        found = [{"lot": "L1", "quantity": 2}, {"lot": "L2", "quantity": 6}]
+        self.command("SubmitCount", countId=self.tag, lines=self.lines(8), lots=found)
+        harness.instant()
+        self.command("AdjustStock", sku=self.sku, change=-2, reason="DAMAGE", lots=[{"lot": "L1"}])
+        ann.start(f"#/count/{self.tag}", "Review and post")
+        ann.sees("after it was counted: adjustment \u22122", DOUBTS)
+        self.assertIn(f"{self.sku}: adjustment -2", self.post_on_command_line(self.tag))
+
+    def test_a_pending_transfer_is_named(self) -> None:
+        ann, soon = self.user("ann"), str(datetime.date.today() + datetime.timedelta(10))
+        self.command("SetStock", sku=self.sku, onHand=4, lots=[{"lot": "L1", "quantity": 4, "expires": soon}])
+        self.command("SetPolicy", sku=self.sku, minShelfLife="2592000s")
+        self.command("SetStock", sku=self.sku, warehouse=MUNICH, onHand=0)
+        self.require_approvals()
+        self.open_count(self.tag, self.sku, warehouse=MUNICH)
+        self.command("SubmitCount", countId=self.tag, lines=self.lines(4))
+        harness.instant()
+        unblocking = {"toWarehouse": MUNICH, "lines": self.lines(4), "lots": [{"lot": "L1"}]}
+        self.command("Transfer", "AWAITS_APPROVAL", **unblocking)
+        ann.start(f"#/count/{self.tag}", "Review and post")
+        ann.sees("after it was counted: pending transfer +4", DOUBTS)
+        self.assertIn(f"{self.sku}: pending transfer +4", self.post_on_command_line(self.tag))
 
     def test_a_busy_sku_is_counted_at_the_first_attempt(self) -> None:
         ann, stop = self.user("ann"), threading.Event()
@@ -200,7 +260,7 @@ class Bookings(CountCase):
             while not stop.wait(max(0, started + sales / 20 - time.monotonic())):
                 self.sell(1)
                 sales += 1
-            print(f"{sales} sales, {sales / (time.monotonic() - started):.1f} a second")
+            self.assertGreater(sales / (time.monotonic() - started), 18, "sales a second")
             return sales
 
         def await_sale() -> None:
@@ -271,6 +331,40 @@ class Entering(CountCase):
         ann.keys(self.sku, suffix=("Enter",))
         ann.quantity(f"Quantity of {self.sku}", 13)
         ann.quantity(f"Quantity of {mug}", 2)
+
+    def test_a_number_that_is_a_sku_is_questioned(self) -> None:
+        ann = self.user("ann")
+        self.start(ann, "7101", "7102")
+        self.type_total(ann, "7101", 7102)
+        ann.sees("Is it the quantity of 7101?")
+        self.inspect(ann, "count-number-or-sku")
+        ann.press("It is the next SKU")
+        ann.quantity("Quantity of 7101", 1)
+        ann.quantity("Quantity of 7102", 1)
+        self.type_total(ann, "7102", 7101)
+        ann.press("It is the quantity")
+        ann.quantity("Quantity of 7102", 7101)
+        self.type_total(ann, "7101", 9)
+        ann.press("Submit 2 SKUs")
+        ann.sees("Submit 2 SKUs", "dialog .preview")
+        self.assertNotIn("unmatched", ann.page.text("dialog .preview"))
+
+    def test_a_moved_line_of_another_sku_is_questioned(self) -> None:
+        ann, mug, jug = self.user("ann"), f"{self.tag}-MUG", f"{self.tag}-JUG"
+        self.start(ann, self.sku)
+        for sku in (mug, jug):
+            self.command("SetStock", sku=sku, onHand=10)
+        self.open_count(f"{self.tag}-next", mug)
+        ann.scan(self.sku)
+        ann.quantity(f"Quantity of {self.sku}", 1)
+        self.command("CancelCount", countId=self.tag)
+        ann.press("Move lines")
+        ann.sees(f"Count {self.tag}-next", "main h1")
+        ann.quantity(f"Quantity of {self.sku}", 1)
+        ann.scan(jug)
+        ann.press("Count it too")
+        ann.press("Submit 2 SKUs")
+        ann.sees(f"Not in this count: {self.sku}.", DOUBTS)
 
     def test_a_running_total_across_a_sale_needs_a_recount(self) -> None:
         ann = self.user("ann")

@@ -159,6 +159,8 @@ static void check_pending(struct search *search, const hf_v1_waiting_adjustment 
         check_other_lines(search, booking);
     } else if (strcmp(command, "mark_stock") == 0 && pending->change < 0) {
         booking.kind = "pending write-off";
+    } else if (strcmp(command, "transfer") == 0 || strcmp(command, "ship_transfer") == 0) {
+        booking.kind = "pending transfer";
     } else if (!pending->set && (command[0] == '\0' || strcmp(command, "adjust_stock") == 0)) {
         booking.kind = "pending adjustment";
     } else {
