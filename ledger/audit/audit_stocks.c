@@ -330,7 +330,10 @@ static void check_history_row(struct audit_run *run, struct level_totals *total,
         }
         return;
     }
-    if (!is_first && !moved && row->lots.len == 0 && !details_change_shortfall(&row->details)) {
+    bool is_dated_undo = row->op == HISTORY_CORRECTION && row->import_id.len != 0 &&
+                         row->report_ms != 0; /* it may change only the past */
+    if (!is_first && !moved && row->lots.len == 0 && !details_change_shortfall(&row->details) &&
+        !is_dated_undo) {
         audit_violation(
             run, "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64 " changes nothing",
             STOCK_KEY_ARGUMENTS(level), index);
@@ -381,14 +384,16 @@ static void check_report_times(struct audit_run *run, struct stock_key level, ui
     const struct signed_details *details = &row->details;
     int64_t latest_ms = larger(larger(row->report_ms, details->last_count_ms), details->basis_ms);
     bool uses_any = (latest_ms | details->basis_terms.net_of | details->terms.net_of) != 0 ||
+                    details->lot_facts.len != 0 ||
                     (row->op == HISTORY_LOST && row->origin != ORIGIN_UNKNOWN);
     bool is_destroyed = row->op == HISTORY_RETURN || row->op == HISTORY_TRANSFER_IN ||
                         row->op == HISTORY_WRITE_OFF || row->op == HISTORY_LOST;
     bool may_have_time = row->op == HISTORY_CORRECTION || (is_destroyed && row->occurred_ms == 0);
     bool is_observation = row->op == HISTORY_SET || row->op == HISTORY_COUNT;
     bool has_valid_terms = (details->terms.net_of == 0 || is_observation) &&
-                           (details->basis_ms == 0 || (!history_op_is_correction(row->op) &&
-                                                       details->basis_ms >= row->occurred_ms));
+                           (details->basis_ms == 0 || !is_observation) &&
+                           (row->op == HISTORY_CORRECTION || !details_show_inclusion(details) ||
+                            details->basis_ms >= row->occurred_ms);
     if (latest_ms > row->time_ms || !has_valid_terms || (row->report_ms != 0 && !may_have_time) ||
         (uses_any && run->has_clock &&
          !version_has(run->clock.ledger_version, FEATURE_REPORT_TIMES))) {

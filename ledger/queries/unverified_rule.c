@@ -116,7 +116,9 @@ static void add_difference(struct inquiry *inquiry, const struct history_record 
                                           .units = without_lot,
                                           .is_observation = row->op != HISTORY_CORRECTION};
     if (is_undo(row)) {
-        inquiry->undone_import = hash128_of(row->import_id).low;
+        if (row->details.basis_ms == 0) { /* otherwise the import's corrections remain */
+            inquiry->undone_import = hash128_of(row->import_id).low;
+        }
         return;
     }
     bool is_undone =

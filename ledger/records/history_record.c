@@ -17,6 +17,7 @@
 #include "history_record.h"
 
 #include "ledger/lot.h"
+#include "lot_facts.h"
 #include "record_parts.h"
 #include "sparse.h"
 
@@ -165,13 +166,20 @@ static const struct sparse_number details[] = {
     {AT(details.terms.stated_ms[STOCK_MARK_damaged]), 0, LIMIT_TIME_MS},
     {AT(details.terms.stated_ms[STOCK_MARK_inspection]), 0, LIMIT_TIME_MS},
     {AT(details.terms.guesses), 0, NET_GUESSES_ALL},
-    {AT(details.moves_blocked_lot), 0, 1},
+    {AT(details.revision), -LIMIT_EXPECTED, LIMIT_EXPECTED},
+    {AT(details.basis_terms.assumed_units), -LIMIT_EXPECTED, LIMIT_EXPECTED},
+    {AT(details.basis_terms.assumed_ms), 0, LIMIT_DUE_MS},
+    {AT(details.terms.assumed_units), -LIMIT_EXPECTED, LIMIT_EXPECTED},
+    {AT(details.terms.assumed_ms), 0, LIMIT_DUE_MS},
 };
 
 static const size_t texts[] = {
-    AT(order_id),    AT(request_id), AT(actor),     AT(reason),   AT(remark),  AT(trace_id),
-    AT(approved_by), AT(asked_by),   AT(import_id), AT(metadata), AT(channel), AT(lots),
+    AT(order_id),          AT(request_id), AT(actor),     AT(reason),   AT(remark),  AT(trace_id),
+    AT(approved_by),       AT(asked_by),   AT(import_id), AT(metadata), AT(channel), AT(lots),
+    AT(details.lot_facts),
 };
+
+constexpr unsigned LOT_FACTS_TEXT = 12; /* its position in `texts` */
 
 enum {
     ROW_RETIRED = 1,
@@ -247,11 +255,13 @@ static void read_sparse(struct reader *in, struct history_record *row)
         *text = read_bytes16(in);
         in->failed = in->failed || text->len == 0;
     }
-    in->failed = in->failed || (row->lots.len != 0 && !lot_list_is_valid(row->lots));
+    in->failed = in->failed || (row->lots.len != 0 && !lot_list_is_valid(row->lots)) ||
+                 (row->details.lot_facts.len != 0 && !lot_facts_are_valid(row->details.lot_facts));
 }
 
 /* Like sparse_read, but takes each varint from one load of eight bytes. Returns false if a number
- * is invalid, longer than that, or too near the end of the row. */
+ * is invalid, longer than that, or too near the end of the row. Reports always need lot_facts, so
+ * it also returns false if the row has them. */
 static inline bool read_numbers_by_words(struct reader *in, struct history_record *row)
 {
     const uint64_t high_bits = UINT64_C(0x8080808080808080);
@@ -259,7 +269,8 @@ static inline bool read_numbers_by_words(struct reader *in, struct history_recor
     if (in->failed || mask >> SPARSE_COUNT(numbers) != 0) {
         return false;
     }
-    for (const uint8_t *next = in->next; mask != 0; mask &= mask - 1) {
+    const uint8_t *next = in->next;
+    for (; mask != 0; mask &= mask - 1) {
         uint64_t word;
         if (in->end - next < (ptrdiff_t)sizeof word) {
             return false;
@@ -282,7 +293,7 @@ static inline bool read_numbers_by_words(struct reader *in, struct history_recor
         }
         memcpy((char *)row + number->offset, &word, sizeof word);
     }
-    return true;
+    return in->end - next >= 2 && (next[1] >> (LOT_FACTS_TEXT - 8) & 1) == 0;
 }
 
 /* ---- any format ---- */

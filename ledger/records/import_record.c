@@ -111,7 +111,7 @@ bool import_record_decode(struct bytes value, struct import_record *import, stru
 
 /* The order is part of the format: append only. */
 static const struct sparse_number numbers[] = {
-    NUMBER(flags, 2 * IMPORTED_REPLACED_RECORD - 1), /* the maximum has all flags set */
+    NUMBER(flags, 2 * IMPORTED_CORRECTION - 1), /* the maximum has all flags set */
     NUMBER(as_of_ms, LIMIT_TIME_MS),
     {offsetof(struct imported_level, quantity), -LIMIT_QUANTITY, LIMIT_QUANTITY},
     NUMBER(from.index, INT64_MAX),

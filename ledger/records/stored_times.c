@@ -80,6 +80,7 @@ static void convert_terms(const struct time_record *times, conversion convert,
                           struct net_terms *terms)
 {
     terms->orders_until_ms = convert(times, terms->orders_until_ms);
+    terms->assumed_ms = convert(times, terms->assumed_ms);
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
         terms->stated_ms[i] = convert(times, terms->stated_ms[i]);
     }

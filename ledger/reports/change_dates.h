@@ -71,7 +71,7 @@ static inline void post_at_opening(struct signed_history *history, enum movement
     int64_t earliest_ms = earliest_date(history, time);
     int part = (earliest_ms >= history->since_ms) + (earliest_ms >= history->until_ms);
     history->pass.has_opening_changes = true;
-    report_add(&history->pass.opening_changes[part][cause], units);
+    report_add(&history->pass.opening_changes[part][cause][units < 0], units);
 }
 
 static inline void post_opening_changes(struct signed_history *history)
@@ -79,8 +79,9 @@ static inline void post_opening_changes(struct signed_history *history)
     const struct signed_pass *pass = &history->pass;
     const int64_t earliest_ms[PERIOD_PARTS] = {0, history->since_ms, history->until_ms};
     for (int part = 0; part < PERIOD_PARTS && pass->has_opening_changes; part++) {
-        for (int i = 0; i < CAUSE_COUNT; i++) {
-            post_on(history, (enum movement_cause)i, pass->opening_changes[part][i],
+        for (int i = 0; i < 2 * CAUSE_COUNT; i++) {
+            post_on(history, (enum movement_cause)(i / 2),
+                    pass->opening_changes[part][i / 2][i % 2],
                     larger(pass->first_ms, earliest_ms[part]),
                     smaller(pass->first_ms, pass->opening_ms));
         }

@@ -4,70 +4,99 @@
 #include <assert.h>
 
 #include "commands/stock/signed_stock.h"
+#include "reports/left_out_lots.h"
+#include "reports/occurrence.h"
 
-static bool moves_net_units(struct stock_quantities change)
+struct revising {
+    struct movement movement;
+    struct left_out_lots lots;
+    int64_t added_marks;   /* the sum of the marks that the movement raises */
+    int64_t removed_marks; /* likewise, lowers; not positive */
+    bool is_uncertain;
+};
+
+static bool moves_net_units(const struct history_record *row)
 {
-    return quantities_have_marks(change) || (change.confirmed | change.backordered) != 0;
+    const struct stock_quantities change = history_change(row);
+    return quantities_have_marks(change) || (change.confirmed | change.backordered) != 0 ||
+           row->details.lot_facts.len != 0 || row->details.revision != 0;
 }
 
-/* A count leaves no units out. */
-static bool has_known_terms(const struct past_observation *observation)
+/* Takes the assumed units that the movement explains out of a figure that is net of unsellable
+ * units, and returns them. `change` is the movement's change of the units that were left out. */
+static int64_t explain_assumed_units(const struct revising *revising, struct net_terms *terms,
+                                     int64_t change)
 {
-    return observation->has_terms || observation->cause == CAUSE_counts;
+    bool precedes_assumption = revising->movement.time_ms <= terms->assumed_ms;
+    int64_t lowest = smaller(precedes_assumption ? revising->removed_marks : 0,
+                             (terms->guesses & NET_GUESSED_OVERLAP) != 0 ? change : 0);
+    int64_t units =
+        clamp(terms->assumed_units, lowest, precedes_assumption ? revising->added_marks : 0);
+    terms->assumed_units -= units;
+    return units;
 }
 
-void net_revisions_visit(struct observation_times *times, struct observation_times *rowless,
+/* Returns how the movement changes the units that were added to an observation before its basis. */
+static int64_t revise(struct revising *revising, struct past_observation *observation,
+                      bool is_included)
+{
+    struct net_terms *terms = &observation->terms;
+    int64_t change = 0;
+    if (is_included) {
+        change = net_terms_revision(terms, observation->time_ms, &revising->movement) +
+                 left_out_lots_change(&revising->lots, observation);
+        /* A count leaves no units out. */
+        revising->is_uncertain |= !observation->has_terms && observation->cause != CAUSE_counts;
+    }
+    if ((terms->guesses & NET_UNNAMED_UNITS) != 0) {
+        /* The figure stands for the larger of its unnamed units and the omitted lots. */
+        int64_t excess = terms->assumed_units;
+        terms->assumed_units -= change;
+        return larger(excess, change) - larger(excess, 0);
+    }
+    revising->is_uncertain |= (terms->guesses & NET_GUESSED_OVERLAP) != 0 && is_included;
+    return change - explain_assumed_units(revising, terms, change);
+}
+
+static struct revising revising_of(struct observation_times *times,
+                                   const struct history_record *row)
+{
+    struct revising revising = {.movement = {.change = history_change(row),
+                                             .time_ms = history_occurred_ms(row),
+                                             .confirmed_ms = row->confirmed_ms},
+                                .lots = left_out_lots_of(times, row)};
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        int64_t units = *quantities_mark(&revising.movement.change, i);
+        *(units > 0 ? &revising.added_marks : &revising.removed_marks) += units;
+    }
+    return revising;
+}
+
+bool net_revisions_visit(struct observation_times *times, struct observation_times *rowless,
                          const struct history_record *row, revision_visit *visit, void *context)
 {
     const struct signed_details *details = &row->details;
-    const struct movement movement = {.change = history_change(row),
-                                      .time_ms = row->occurred_ms,
-                                      .confirmed_ms = row->confirmed_ms};
     assert(details->basis_ms != 0);
     observation_times_insert_named(times, rowless, details, row->time_ms);
-    if (moves_net_units(movement.change)) {
-        int64_t booked = net_terms_revision(&details->basis_terms, details->basis_ms, &movement);
-        int64_t previous = booked;
-        uint32_t at = observation_times_find(times, movement.time_ms);
-        for (; at < times->count && times->items[at].time_ms < details->basis_ms; at++) {
-            const struct past_observation *observation = &times->items[at];
-            int64_t revision =
-                has_known_terms(observation)
-                    ? net_terms_revision(&observation->terms, observation->time_ms, &movement)
-                    : booked;
-            if (revision != previous) {
-                visit(context, at, revision - previous);
-            }
-            previous = revision;
-        }
-        if (previous != booked) {
-            if (observation_times_insert(times, details->basis_ms, CAUSE_sets) &&
-                rowless != nullptr) {
-                observation_times_insert(rowless, details->basis_ms, CAUSE_sets);
-            }
-            visit(context, at, booked - previous);
-        }
-    }
     observation_times_note_terms(times, row);
-}
-
-bool net_revisions_are_uncertain(const struct observation_times *times,
-                                 const struct history_record *row)
-{
-    const struct stock_quantities change = history_change(row);
-    bool moves_blocked_lot = row->details.moves_blocked_lot != 0;
-    if (!moves_blocked_lot && !moves_net_units(change)) {
-        return false;
+    if (!moves_net_units(row)) {
+        return true;
     }
-    struct net_terms all = row->details.basis_terms;
-    for (uint32_t at = observation_times_find(times, row->occurred_ms);
-         at < times->count && times->items[at].time_ms < row->details.basis_ms; at++) {
-        if (!has_known_terms(&times->items[at])) {
-            return true;
+    struct revising revising = revising_of(times, row);
+    uint32_t first = observation_times_find(times, history_offset_ms(row));
+    uint32_t basis = observation_times_find(times, details->basis_ms);
+    int64_t previous = 0;
+    /* The movement can also explain assumed units of observations that it followed. */
+    for (uint32_t at = revising.movement.time_ms <= times->assumed_ms ? 0 : first;
+         at <= basis && at < times->count; at++) {
+        int64_t difference = at == basis ? 0
+                                         : revise(&revising, &times->items[at], at >= first) -
+                                               (at >= first ? details->revision : 0);
+        if (difference != previous) {
+            visit(context, at, difference - previous);
         }
-        all.net_of |= times->items[at].terms.net_of;
-        all.guesses |= times->items[at].terms.guesses;
+        previous = difference;
     }
-    return (moves_blocked_lot && (all.net_of & (NET_OF_UNSELLABLE | NET_OF_OMITTED_LOTS)) != 0) ||
-           (quantities_have_marks(change) && all.guesses != 0);
+    left_out_lots_end(&revising.lots);
+    return !revising.is_uncertain && !revising.lots.is_uncertain;
 }

@@ -7,24 +7,48 @@
 
 struct past_observation {
     int64_t time_ms;
+    int64_t booked_ms;         /* 0 if it has no row of ledger version 8 */
+    int64_t import;            /* the tag of the import in that row */
     int64_t units;             /* its correction, and the offsets that take effect with it */
     enum movement_cause cause; /* counts or sets; offsets if the history does not show which */
     bool has_terms;            /* a row of ledger version 8 has shown `terms` */
     struct net_terms terms;
 };
 
-/* Initialize it to zero, and free `items`. */
+/* A movement changed a lot's deficit or, if that is 0, an observation reported its quantity. */
+struct lot_event {
+    int64_t lot; /* its lot_fact_tag */
+    int64_t time_ms;
+    int64_t deficit;
+};
+
+/* Initialize it to zero. */
 struct observation_times {
     struct past_observation *items; /* ascending */
     uint32_t count;
     uint32_t capacity;
-    bool has_opening; /* the first one created the stock level */
+    bool has_opening;     /* the first one created the stock level */
+    int64_t assumed_ms;   /* the latest terms.assumed_ms so far */
+    int64_t withdrawn_ms; /* of the last superseded observation that was undone */
+    struct lot_event *lots;
+    uint32_t lot_count;
+    uint32_t lot_capacity;
 };
 
 static inline void observation_times_clear(struct observation_times *times)
 {
-    times->count = 0;
-    times->has_opening = false;
+    *times = (struct observation_times){.items = times->items,
+                                        .capacity = times->capacity,
+                                        .lots = times->lots,
+                                        .lot_capacity = times->lot_capacity};
+}
+
+void observation_times_free(struct observation_times *times);
+
+/* Returns whether the functions here read the texts of such a row. */
+static inline bool observation_times_need_texts(const struct history_record *row)
+{
+    return row->details.last_count_ms != 0 && history_op_is_correction(row->op);
 }
 
 /* Returns the position of the first time at or after time_ms, or times->count if there is none. */
@@ -42,9 +66,27 @@ void observation_times_insert_named(struct observation_times *times,
                                     const struct signed_details *details, int64_t until_ms);
 /* Adds units to the observation at exactly time_ms, if there is one. */
 void observation_times_add_units(struct observation_times *times, int64_t time_ms, int64_t units);
-/* Notes the terms that the row shows, for those of its observations that are in the list. */
+/* Notes the terms and lots that the row shows, for those of its observations that are in the list.
+ */
 void observation_times_note_terms(struct observation_times *times,
                                   const struct history_record *row);
+
+void observation_times_add_lot_event(struct observation_times *times, struct lot_event event);
+void observation_times_note_deficits(struct observation_times *times,
+                                     const struct history_record *row);
+
+/* An observation of an undone import, which a later observation had superseded. */
+struct superseded_observation {
+    int64_t time_ms;
+    int64_t units;
+    bool is_opening;
+    uint32_t next; /* the position of the next observation, whose correction gets the units */
+};
+
+/* Removes one observation of the import that the row undid. Returns false if none is left. */
+bool observation_times_take_superseded(struct observation_times *times,
+                                       const struct history_record *undo,
+                                       struct superseded_observation *taken);
 
 /* An undo can withdraw several observations, and its row has only their sum. To date each part,
  * pop those after the row's report_ms, and give the remainder to observation_times_withdraw. */

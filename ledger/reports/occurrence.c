@@ -192,6 +192,19 @@ static void take_revision(void *context, uint32_t at, int64_t units)
     take_change(occurrence, &(struct level_change){.time_ms = time_ms, .on_hand = units});
 }
 
+static void withdraw_superseded(struct occurrence *occurrence, const struct history_record *undo)
+{
+    struct superseded_observation taken;
+    observation_times_insert_named(&occurrence->observations, nullptr, &undo->details,
+                                   undo->time_ms);
+    while (observation_times_take_superseded(&occurrence->observations, undo, &taken)) {
+        take_change(occurrence, &(struct level_change){.time_ms = taken.is_opening ? BEFORE_ALL_MS
+                                                                                   : taken.time_ms,
+                                                       .on_hand = -taken.units});
+        take_revision(occurrence, taken.next, taken.units);
+    }
+}
+
 /* Returns the time at which any other CORRECTION row takes effect.
  *
  * If a movement is reported after an observation that already includes it, the ledger cancels the
@@ -201,7 +214,7 @@ static void take_revision(void *context, uint32_t at, int64_t units)
  * A CORRECTION row that is not backdated takes effect when it was booked. */
 static int64_t add_correction(struct occurrence *occurrence, const struct history_record *row)
 {
-    int64_t movement_ms = history_occurred_ms(row);
+    int64_t movement_ms = history_offset_ms(row);
     struct observation_times *observations = &occurrence->observations;
     if (movement_ms >= row->time_ms) {
         return row->time_ms;
@@ -229,7 +242,10 @@ void occurrence_skip(struct occurrence *occurrence, const struct history_record 
 void occurrence_add(struct occurrence *occurrence, const struct history_record *row)
 {
     struct level_change change = change_of(row);
-    if (history_is_dated_undo(row)) {
+    if (history_is_superseded_undo(row)) {
+        withdraw_superseded(occurrence, row);
+        change.time_ms = row->time_ms;
+    } else if (history_is_dated_undo(row)) {
         withdraw_observations(occurrence, row, &change);
     } else if (row->op == HISTORY_CORRECTION) {
         change.time_ms = add_correction(occurrence, row);
@@ -239,8 +255,13 @@ void occurrence_add(struct occurrence *occurrence, const struct history_record *
     } else {
         change.time_ms = history_movement_ms(row);
     }
-    if (row->details.basis_ms != 0) {
-        net_revisions_visit(&occurrence->observations, nullptr, row, take_revision, occurrence);
+    if (row->details.basis_ms != 0 && row->op != HISTORY_CORRECTION) {
+        /* These reports have no mark for an estimate. */
+        (void)net_revisions_visit(&occurrence->observations, nullptr, row, take_revision,
+                                  occurrence);
+    }
+    if (row->details.lot_facts.len != 0) {
+        observation_times_note_deficits(&occurrence->observations, row);
     }
     occurrence->has_rows = true;
     occurrence->first_ms = smaller(occurrence->first_ms, history_occurred_ms(row));
@@ -284,5 +305,5 @@ struct level_state occurrence_replay(struct occurrence *occurrence, interval_vis
 void occurrence_free(struct occurrence *occurrence)
 {
     free(occurrence->changes);
-    free(occurrence->observations.items);
+    observation_times_free(&occurrence->observations);
 }

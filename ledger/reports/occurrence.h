@@ -9,7 +9,8 @@
  * 10:00. The row thus reduces the difference that the observation found. Other CORRECTION rows take
  * effect when they were booked.
  *
- * From ledger version 8 on, an undo takes effect at the observations that it withdraws.
+ * From ledger version 8 on, an undo takes effect at the observations that it withdraws. If a later
+ * observation had superseded them, their corrections pass to that one.
  *
  * Movements may be dated before the SetStock that created the stock level. The opening quantity is
  * then chosen so that those movements lead to the quantity that was set.
@@ -82,6 +83,21 @@ static inline int64_t history_movement_ms(const struct history_record *row)
 static inline bool history_is_dated_undo(const struct history_record *row)
 {
     return row->op == HISTORY_CORRECTION && row->details.is_stored && row->report_ms != 0;
+}
+
+/* Returns whether the row is an undo of observations that a later one had superseded. */
+static inline bool history_is_superseded_undo(const struct history_record *row)
+{
+    return row->op == HISTORY_CORRECTION && row->details.basis_ms != 0;
+}
+
+/* The offset of a movement belongs to the first observation at or after the returned time. That is
+ * before the movement if the ledger added assumed units to an earlier figure. */
+static inline int64_t history_offset_ms(const struct history_record *row)
+{
+    int64_t observed_ms = row->op == HISTORY_CORRECTION ? row->report_ms : row->details.basis_ms;
+    int64_t occurred_ms = history_occurred_ms(row);
+    return observed_ms != 0 && observed_ms < occurred_ms ? observed_ms : occurred_ms;
 }
 
 /* `stock` must stay valid until the replay. */

@@ -300,6 +300,8 @@ static void add_by_occurrence(struct level_scan *walk, const struct history_reco
     }
     occurrence_add(&walk->occurrence, row);
     report_scan_limit(scan, walk->occurrence.observations.count, "observations of one stock level");
+    report_scan_limit(scan, walk->occurrence.observations.lot_count,
+                      "observed lots of one stock level");
     if (!walk->is_rereading && time_ms >= scan->since_ms && time_ms < scan->until_ms) {
         add_row(walk, row, time_ms);
     }
@@ -314,7 +316,8 @@ static void add_movement(struct level_scan *walk, const struct history_record *r
     struct report_scan *scan = walk->scan;
     report_scan_limit(scan, scan->movements->observations.count, "observations of one stock level");
     report_scan_limit(scan, scan->movements->rowless.count, "observations of one stock level");
-    report_scan_limit(scan, scan->movements->assumed.count, "assumed marks of one stock level");
+    report_scan_limit(scan, scan->movements->observations.lot_count,
+                      "observed lots of one stock level");
     if (!signed_history_add(scan->movements, row)) {
         end_movements(walk);
     }
@@ -331,7 +334,10 @@ static bool decode_row(const struct report_scan *scan, struct bytes value,
         if (!stored_history_decode_numbers(times, value, row, scan->error)) {
             return false;
         }
-        if (scan->movements == NULL || !signed_history_needs_texts(row->op)) {
+        bool needs_texts = scan->movements != nullptr
+                               ? signed_history_needs_texts(scan->movements, row)
+                               : scan->by_occurred && observation_times_need_texts(row);
+        if (!needs_texts) {
             return true;
         }
     }

@@ -1,10 +1,9 @@
 /* signed_history.c - see signed_history.h. */
 #include "reports/signed_history.h"
 
-#include <stdlib.h>
-
 #include "commands/stock/signed_stock.h"
 #include "numbers.h"
+#include "records/lot_facts.h"
 #include "reports/change_dates.h"
 #include "reports/movement_summary.h"
 #include "reports/net_revisions.h"
@@ -154,23 +153,34 @@ static void post_unnamed_offset(struct signed_history *history, int64_t units)
     post(history, CAUSE_offsets, units, time);
 }
 
-static void post_at_observation(struct signed_history *history, int64_t units,
-                                struct past_observation *observation)
+/* Adds units to the correction of the observation at position `at`. */
+static void post_at_observation(struct signed_history *history, uint32_t at, int64_t units,
+                                struct change_time time)
 {
-    const struct observation_times *rowless = &history->rowless;
-    const struct change_time movement = history->pass.group.time;
-    const struct change_time time = occurring_at(movement, observation->time_ms);
-    uint32_t gap = observation_times_find(rowless, movement.occurred_ms);
-    if (movement.occurred_ms <= history->purged_ms) {
-        doubt(history, date_of(history, movement), date_of(history, time));
-    } else if (gap < rowless->count && rowless->items[gap].time_ms <= observation->time_ms) {
-        mark_estimated(history, date_of(history, movement), date_of(history, time));
-    }
+    struct past_observation *observation = &history->observations.items[at];
     report_add(&observation->units, units);
-    post(history, observation->cause, units, time);
+    if (at == 0 && history->observations.has_opening) {
+        post_at_opening(history, observation->cause, units, time);
+    } else {
+        post(history, observation->cause, units, occurring_at(time, observation->time_ms));
+    }
 }
 
-/* Returns whether the corrections of a movement take effect at earlier observations, and that can
+/* Marks an offset at observed_ms if an earlier observation may have included the movement. */
+static void doubt_offset(struct signed_history *history, struct change_time movement,
+                         int64_t observed_ms)
+{
+    const struct observation_times *rowless = &history->rowless;
+    int64_t date_ms = date_of(history, occurring_at(movement, observed_ms));
+    uint32_t gap = observation_times_find(rowless, movement.occurred_ms);
+    if (movement.occurred_ms <= history->purged_ms) {
+        doubt(history, date_of(history, movement), date_ms);
+    } else if (gap < rowless->count && rowless->items[gap].time_ms <= observed_ms) {
+        mark_estimated(history, date_of(history, movement), date_ms);
+    }
+}
+
+/* Returns whether the corrections of a row take effect at earlier observations, and that can
  * matter to the period. */
 static bool corrects_past(const struct signed_history *history, struct change_time time)
 {
@@ -183,82 +193,27 @@ static void post_offset(struct signed_history *history, int64_t units)
 {
     struct signed_pass *pass = &history->pass;
     struct observation_times *observations = &history->observations;
-    const struct signed_details *details = &pass->group.details;
-    const struct change_time time = pass->group.time;
+    const struct change_time time = occurring_at(pass->group.time, pass->group.offset_ms);
+    uint32_t at = observation_times_find(observations, time.occurred_ms);
     if (!corrects_past(history, time)) {
+        if (at < observations->count && time.occurred_ms < time.booked_ms) {
+            report_add(&observations->items[at].units, units); /* a later undo may move them */
+        }
         post(history, CAUSE_offsets, units, time);
         return;
     }
-    if (details->previous_basis_ms == 0) { /* it precedes ledger version 8 */
+    if (pass->group.details.last_count_ms == 0) { /* it precedes ledger version 8 */
         mark_provisional(history, date_of(history, time), time.booked_ms);
     }
-    pass->wanted_ms = smaller(pass->wanted_ms, time.occurred_ms);
-    uint32_t at = observation_times_find(observations, time.occurred_ms);
+    pass->wanted_ms = smaller(pass->wanted_ms, pass->group.time.occurred_ms);
     if (at == observations->count) {
         post_unnamed_offset(history, units);
-    } else if (at == 0 && observations->has_opening) {
-        post_at_opening(history, observations->items[0].cause, units, time);
-    } else {
-        post_at_observation(history, units, &observations->items[at]);
-    }
-}
-
-/* Returns the position of the first of the consecutive observations before `end` to which the
- * ledger added assumed marks, or `end`. */
-static uint32_t first_with_assumed_marks(const struct observation_times *observations, uint32_t end)
-{
-    while (end > 0 && (observations->items[end - 1].terms.guesses & NET_ASSUMED_MARKS) != 0) {
-        end--;
-    }
-    return end;
-}
-
-/* Removes units that an observation added for marks which the ledger had assumed before. */
-static void post_at_assuming_observation(struct signed_history *history, int64_t units)
-{
-    struct observation_times *observations = &history->observations;
-    const struct change_time time = history->pass.group.time;
-    uint32_t first = first_with_assumed_marks(observations, observations->count);
-    if (first == observations->count) {
-        mark_estimated(history, date_of(history, time), time.booked_ms);
-        post(history, CAUSE_offsets, units, occurring_at(time, time.booked_ms));
         return;
     }
-    struct past_observation *last = &observations->items[observations->count - 1];
-    const struct change_time observed = occurring_at(time, last->time_ms);
-    mark_estimated(history,
-                   date_of(history, occurring_at(time, observations->items[first].time_ms)),
-                   date_of(history, observed));
-    report_add(&last->units, units);
-    post(history, last->cause, units, observed);
-}
-
-/* Posts the correction of a movement that no observation included. If it takes marks that the
- * ledger lacks, the ledger assumes them, which adds units to a figure that left marked units out.
- * The late report of those marks removes the units again, as of the time when they were added. */
-static void post_assumed_units(struct signed_history *history, int64_t units)
-{
-    struct observation_times *assumed = &history->assumed;
-    const struct change_time time = history->pass.group.time;
-    if (units > 0) {
-        observation_times_add(assumed, time.booked_ms, CAUSE_offsets);
-        observation_times_add_units(assumed, time.booked_ms, units);
-    } else if (corrects_past(history, time)) {
-        want_earlier_rows(&history->pass);
+    if (at != 0 || !observations->has_opening) {
+        doubt_offset(history, time, observations->items[at].time_ms);
     }
-    for (uint32_t at = observation_times_find(assumed, time.occurred_ms);
-         at < assumed->count && units < 0; at++) {
-        struct past_observation *addition = &assumed->items[at];
-        int64_t removed = smaller(addition->units, -units);
-        post(history, CAUSE_offsets, -removed, occurring_at(time, addition->time_ms));
-        addition->units -= removed;
-        units += removed;
-    }
-    if (units < 0 && corrects_past(history, time)) {
-        post_at_assuming_observation(history, units);
-    } else {
-        post(history, CAUSE_offsets, units, occurring_at(time, time.booked_ms));
-    }
+    post_at_observation(history, at, units, time);
 }
 
 /* The part of the group's correction that did not go to the shortfall is an offset. */
@@ -275,10 +230,11 @@ static void post_stated_correction(struct signed_history *history)
     observation_times_insert_named(&history->observations, &history->rowless, &group->details,
                                    group->time.booked_ms);
     report_add(&offset, before - after);
-    /* From ledger version 8 on, the row shows whether an observation included the movement. */
-    bool is_unobserved = group->details.last_count_ms != 0 && group->details.basis_ms == 0;
-    if (offset != 0) {
-        (is_unobserved ? post_assumed_units : post_offset)(history, offset);
+    if (group->details.last_count_ms != 0 && group->details.basis_ms == 0) {
+        /* No observation is involved, so a quantity has reached its limit. */
+        post(history, CAUSE_offsets, offset, group->time);
+    } else if (offset != 0) {
+        post_offset(history, offset);
     }
 }
 
@@ -288,72 +244,85 @@ static void post_revision(void *context, uint32_t at, int64_t units)
 {
     struct signed_history *history = context;
     struct movement_group *group = &history->pass.group;
-    struct past_observation *observation = &history->observations.items[at];
-    if (!corrects_past(history, group->time)) {
-        return;
-    }
-    if (at == observation_times_find(&history->observations, group->time.occurred_ms)) {
+    if (at == observation_times_find(&history->observations, group->offset_ms)) {
         report_add(&group->revised, units);
     } else {
-        report_add(&observation->units, units);
-        post(history, observation->cause, units, occurring_at(group->time, observation->time_ms));
+        post_at_observation(history, at, units, group->time);
     }
 }
 
-/* Takes late marks that an observation included. The ledger may have assumed them already, and
- * added their units to an earlier figure. */
-static void doubt_assumed_units(struct signed_history *history, int64_t basis_ms)
+static bool rests_on_guess(const struct signed_pass *pass, struct net_terms terms,
+                           int64_t observed_ms)
 {
-    const struct observation_times *observations = &history->observations;
-    const struct observation_times *assumed = &history->assumed;
-    const struct change_time time = history->pass.group.time;
-    uint32_t next = observation_times_find(observations, time.occurred_ms);
-    uint32_t first = first_with_assumed_marks(observations, next);
-    bool has_additions = observation_times_find(assumed, time.occurred_ms) < assumed->count;
-    if (first < next || has_additions) {
-        int64_t first_ms = first < next ? observations->items[first].time_ms : time.occurred_ms;
-        int64_t last_ms =
-            larger(basis_ms, has_additions ? assumed->items[assumed->count - 1].time_ms : 0);
-        mark_estimated(history, date_of(history, occurring_at(time, first_ms)),
-                       date_of(history, occurring_at(time, last_ms)));
-    }
+    return (terms.guesses & NET_GUESSED_OVERLAP) != 0 ||
+           (observed_ms != 0 && observed_ms == pass->guessed_basis_ms);
 }
 
-/* Takes a movement of the group that an observation included. */
+/* Takes a movement of the group that names its basis. */
 static void revise_observations(struct signed_history *history, const struct history_record *row)
 {
     struct signed_pass *pass = &history->pass;
     struct observation_times *observations = &history->observations;
     const struct change_time time = pass->group.time;
     int64_t basis_date_ms = date_of(history, occurring_at(time, row->details.basis_ms));
-    net_revisions_visit(observations, &history->rowless, row, post_revision, history);
-    if (pass->guessed_ms == 0 && (row->details.basis_terms.guesses & NET_GUESSED_OVERLAP) != 0) {
+    pass->group.details.basis_ms = row->details.basis_ms;
+    pass->group.offset_ms = smaller(pass->group.offset_ms, history_offset_ms(row));
+    struct lot_fact fact = {};
+    for (struct reader in = reader_of(row->details.lot_facts); lot_fact_next(&in, &fact);) {
+        if (fact.kind == LOT_FACT_GUESSED_TOTAL) {
+            pass->guessed_basis_ms = row->details.basis_ms;
+        }
+    }
+    if (pass->guessed_ms == 0 &&
+        rests_on_guess(pass, row->details.basis_terms, row->details.basis_ms)) {
         pass->guessed_ms = basis_date_ms;
     }
+    if (!history->by_occurred) {
+        return;
+    }
+    bool is_certain =
+        net_revisions_visit(observations, &history->rowless, row, post_revision, history);
     if (!corrects_past(history, time)) {
         return;
     }
     pass->wanted_ms = smaller(pass->wanted_ms, time.occurred_ms);
-    if (row->damaged_after > row->damaged_before ||
-        row->inspection_after > row->inspection_before) {
-        doubt_assumed_units(history, row->details.basis_ms);
-    }
-    uint32_t first = observation_times_find(observations, time.occurred_ms);
-    if (first < observations->count && net_revisions_are_uncertain(observations, row)) {
-        int64_t first_ms = observations->items[first].time_ms;
-        if (first == 0 && observations->has_opening && first_ms < row->details.basis_ms) {
-            first_ms = smaller(pass->first_ms, time.occurred_ms);
-        }
+    if (!is_certain) {
+        uint32_t first = observation_times_find(observations, time.occurred_ms);
+        int64_t first_ms = first == 0 && observations->has_opening
+                               ? smaller(pass->first_ms, time.occurred_ms)
+                               : observations->items[first].time_ms;
         mark_estimated(history, date_of(history, occurring_at(time, first_ms)), basis_date_ms);
+    }
+}
+
+/* Takes each boundary of the period up to final_ms, when no further row can change its quantity.
+ * Marks that the ledger assumed after a boundary may have been made on either side of it. */
+static void doubt_assumed_units(struct signed_history *history, int64_t final_ms)
+{
+    const struct observation_times *observations = &history->observations;
+    const int64_t boundaries_ms[] = {history->since_ms, history->until_ms};
+    int *checked = &history->pass.checked_boundaries;
+    for (; *checked < 2 && boundaries_ms[*checked] <= final_ms; ++*checked) {
+        uint32_t next = observation_times_find(observations, boundaries_ms[*checked]);
+        if (history->by_occurred && next > 0) {
+            const struct net_terms *terms = &observations->items[next - 1].terms;
+            history->summary.estimated_levels |=
+                terms->assumed_units > 0 && boundaries_ms[*checked] <= terms->assumed_ms;
+        }
     }
 }
 
 /* Takes the terms of the last observation before end_ms. If it needed no guess, it has confirmed
  * the quantity since the last observation that has a row. */
-static void end_guess(struct signed_history *history, struct net_terms last, int64_t end_ms)
+static void end_guess(struct signed_history *history, struct net_terms last, int64_t last_ms,
+                      int64_t end_ms)
 {
     struct signed_pass *pass = &history->pass;
-    if (history->by_occurred && (last.guesses & NET_GUESSED_OVERLAP) != 0) {
+    if ((last.net_of & NET_OF_UNSELLABLE) != 0 && pass->stock->has_lots != 0 &&
+        end_ms >= history->since_ms) {
+        pass->wanted_ms = smaller(pass->wanted_ms, last_ms); /* for guessed_basis_ms */
+    }
+    if (rests_on_guess(pass, last, last_ms)) {
         if (pass->observed.booked_ms == 0) {
             want_earlier_rows(pass);
         }
@@ -370,7 +339,7 @@ static void follow_guess(struct signed_history *history, const struct history_re
     const struct signed_details *details = &row->details;
     bool is_undo = row->op == HISTORY_CORRECTION;
     end_guess(history, is_undo ? (struct net_terms){} : details->basis_terms,
-              date_of(history, time));
+              is_undo ? 0 : details->previous_basis_ms, date_of(history, time));
     if (((is_undo ? details->basis_terms : details->terms).guesses & NET_GUESSED_OVERLAP) != 0) {
         history->pass.guessed_ms =
             date_of(history, is_undo ? occurring_at(time, details->previous_basis_ms) : time);
@@ -444,8 +413,10 @@ static void add_to_group(struct signed_history *history, const struct history_re
     int64_t units = row->on_hand_after - row->on_hand_before;
     if (pass->group.index == 0 || pass->group.time.occurred_ms != time.occurred_ms) {
         end_group(history);
-        pass->group = (struct movement_group){
-            .index = row->index, .time = time, .on_hand_before = row->on_hand_before};
+        pass->group = (struct movement_group){.index = row->index,
+                                              .time = time,
+                                              .on_hand_before = row->on_hand_before,
+                                              .offset_ms = time.occurred_ms};
     }
     pass->on_hand = row->on_hand_after;
     if (row->op == HISTORY_CORRECTION) {
@@ -455,10 +426,11 @@ static void add_to_group(struct signed_history *history, const struct history_re
     if (row->details.is_stored) {
         if (!pass->group.details.is_stored) {
             pass->group.details = row->details;
+            pass->group.details.lot_facts = (struct bytes){};
         }
         pass->group.details.shortfall_after = row->details.shortfall_after;
     }
-    if (row->details.basis_ms != 0 && history->by_occurred) {
+    if (row->details.basis_ms != 0) {
         revise_observations(history, row);
     }
     if (units < 0) {
@@ -523,13 +495,41 @@ static void post_dated_undo(struct signed_history *history, const struct history
     }
 }
 
-/* Reverses the units of `later` that are dated after an observation, and returns them. */
-static int64_t take_over(struct signed_history *history, struct observation_times *later,
-                         struct change_time time)
+/* Passes the corrections of an undone import to the observations that had superseded them. */
+static void post_superseded_undo(struct signed_history *history, const struct history_record *row,
+                                 struct change_time time)
+{
+    struct signed_pass *pass = &history->pass;
+    struct observation_times *observations = &history->observations;
+    struct superseded_observation taken;
+    bool is_found = false;
+    if (!history->by_occurred || time.is_later) {
+        return;
+    }
+    if (time.booked_ms >= history->since_ms) {
+        pass->wanted_ms = 0; /* any earlier row can have a part in those corrections */
+    }
+    observation_times_insert_named(observations, &history->rowless, &row->details, time.booked_ms);
+    while (observation_times_take_superseded(observations, row, &taken)) {
+        (taken.is_opening ? post_at_opening : post)(history, CAUSE_offsets, -taken.units,
+                                                    occurring_at(time, taken.time_ms));
+        doubt_offset(history, occurring_at(time, taken.time_ms + 1),
+                     observations->items[taken.next].time_ms);
+        post_at_observation(history, taken.next, taken.units, time);
+        is_found = true;
+    }
+    if (!is_found && larger(row->report_ms, pass->stock->created_ms) <= history->purged_ms) {
+        doubt(history, date_of(history, occurring_at(time, row->report_ms)),
+              date_of(history, occurring_at(time, row->details.basis_ms)));
+    }
+}
+
+/* Reverses the units that are dated after an observation, and returns them. */
+static int64_t take_over(struct signed_history *history, struct change_time time)
 {
     int64_t units = 0;
     struct past_observation popped;
-    while (observation_times_pop(later, time.occurred_ms, &popped)) {
+    while (observation_times_pop(&history->observations, time.occurred_ms, &popped)) {
         post(history, popped.cause, -popped.units, occurring_at(time, popped.time_ms));
         report_add(&units, popped.units);
     }
@@ -546,9 +546,8 @@ static void post_observation(struct signed_history *history, const struct histor
     bool is_opening = creates_level && history->by_occurred && row->op != HISTORY_CORRECTION;
     if (history->by_occurred && row->op != HISTORY_CORRECTION && row->details.last_count_ms != 0) {
         /* An observation is measured against all corrections so far. That includes the revisions
-         * of later feed rows that it overrules, and the units that were assumed since its time. */
-        report_add(&units, take_over(history, observations, time));
-        report_add(&units, take_over(history, &history->assumed, time));
+         * of later feed rows that it overrules. */
+        report_add(&units, take_over(history, time));
     }
     if (history->by_occurred && history_is_dated_undo(row)) {
         post_dated_undo(history, row, units, time);
@@ -623,7 +622,6 @@ void signed_history_begin(struct signed_history *history, const struct stock_rec
     movement_summary_clear(&history->summary);
     observation_times_clear(&history->observations);
     observation_times_clear(&history->rowless);
-    observation_times_clear(&history->assumed);
     history->pass = (struct signed_pass){
         .stock = stock,
         .from_ms = from_ms,
@@ -655,18 +653,28 @@ bool signed_history_add(struct signed_history *history, const struct history_rec
     if (row->index != pass->group.index) {
         end_group(history);
     }
+    doubt_assumed_units(history, earliest_date(history, time));
+    /* With lots, only the next observation shows whether the quantity rests on a guess. */
+    bool may_be_guessed =
+        pass->stock->has_lots != 0 && pass->observed.booked_ms < history->until_ms;
     if (!history->by_occurred && date_of(history, time) >= history->until_ms &&
-        pass->group.index == 0 && pass->on_hand > 0) {
+        pass->group.index == 0 && pass->on_hand > 0 && !may_be_guessed) {
         pass->has_stopped = true;
         return false;
     }
     bool is_undo = row->op == HISTORY_CORRECTION && row->import_id.len != 0;
-    if (row->op == HISTORY_SET || row->op == HISTORY_COUNT || is_undo) {
+    if (history_is_superseded_undo(row)) {
+        end_group(history);
+        post_superseded_undo(history, row, time);
+    } else if (row->op == HISTORY_SET || row->op == HISTORY_COUNT || is_undo) {
         add_observation(history, row, time);
     } else if (row->op == HISTORY_LOST) {
         add_loss(history, row, time);
     } else if (row->on_hand_after != row->on_hand_before || row->details.is_stored) {
         add_to_group(history, row, time);
+    }
+    if (row->details.lot_facts.len != 0 && history->by_occurred) {
+        observation_times_note_deficits(&history->observations, row);
     }
     pass->has_rows = true;
     pass->first_ms = smaller(pass->first_ms, date_of(history, time));
@@ -688,7 +696,11 @@ bool signed_history_end(struct signed_history *history, int64_t *wanted_ms)
     }
     end_group(history);
     settle_shortfall(history, shortfall, INT64_MAX);
-    end_guess(history, observed_net_terms(&pass->stock->observed), INT64_MAX);
+    doubt_assumed_units(history, INT64_MAX);
+    if (!pass->has_stopped) {
+        end_guess(history, observed_net_terms(&pass->stock->observed), stock_basis_ms(pass->stock),
+                  INT64_MAX);
+    }
     post_opening_changes(history);
     summary->closing = pass->on_hand - shortfall;
     report_add(&summary->closing, -pass->after_period);
@@ -703,7 +715,6 @@ bool signed_history_end(struct signed_history *history, int64_t *wanted_ms)
 void signed_history_free(struct signed_history *history)
 {
     movement_summary_clear(&history->summary);
-    free(history->observations.items);
-    free(history->rowless.items);
-    free(history->assumed.items);
+    observation_times_free(&history->observations);
+    observation_times_free(&history->rowless);
 }

@@ -20,7 +20,8 @@
  * may have been the first to include a late movement, the time of the offset is unknown too.
  *
  * A late movement also revises the observations that left units out (net_revisions.h). The summary
- * is estimated if those revisions are uncertain, or if the ledger had to guess the added units.
+ * is estimated if those revisions are uncertain or, on either basis, if the ledger had to guess the
+ * added units.
  *
  * A cut-off is applied last: each change's date is found from the true times, and then raised to
  * its own row's booking time less the cut-off. From ledger version 8 on, no date depends on the
@@ -53,8 +54,9 @@ struct movement_group {
     int64_t on_hand_before;
     int64_t moved;
     int64_t corrected;
-    int64_t revised; /* the steps at the first observation that included them (net_revisions.h) */
-    struct signed_details details; /* of all its movements */
+    int64_t revised;   /* the steps at the first observation that included them (net_revisions.h) */
+    int64_t offset_ms; /* the earliest history_offset_ms of its movements */
+    struct signed_details details; /* of all its movements, without their texts */
 };
 
 /* The state of one pass over a stock level's rows. */
@@ -80,12 +82,14 @@ struct signed_pass {
     bool is_zero_since_observed;
     /* The date since which the quantity has rested on a guessed overlap (NET_GUESSED_OVERLAP). */
     int64_t guessed_ms;
+    int64_t guessed_basis_ms; /* the last observation with LOT_FACT_GUESSED_TOTAL */
+    int checked_boundaries;   /* how many of since_ms and until_ms doubt_assumed_units has had */
     /* By occurrence, the observation that created the stock level, its offsets and its undo take
      * effect at first_ms, the date of the earliest change, which is known only at the end. */
     bool has_opening_changes;
     int64_t first_ms;
     int64_t opening_ms; /* the observation's own time, which the cut-off has not raised */
-    int64_t opening_changes[PERIOD_PARTS][CAUSE_COUNT];
+    int64_t opening_changes[PERIOD_PARTS][CAUSE_COUNT][2]; /* added and removed units */
 };
 
 /* To initialize it, set the members before `summary` and zero the rest. It can be reused for many
@@ -101,7 +105,6 @@ struct signed_history {
     struct movement_summary summary;       /* the output; the caller may take it, and leave zeros */
     struct observation_times observations; /* the caller limits their number */
     struct observation_times rowless; /* likewise; observations without a row may precede these */
-    struct observation_times assumed; /* likewise; when assumed marks added units, and how many */
     struct signed_pass pass;          /* private */
 };
 
@@ -109,9 +112,11 @@ struct signed_history {
 void signed_history_begin(struct signed_history *history, const struct stock_record *stock,
                           int64_t from_ms);
 /* Returns whether signed_history_add reads the texts of such a row. */
-static inline bool signed_history_needs_texts(enum history_op op)
+static inline bool signed_history_needs_texts(const struct signed_history *history,
+                                              const struct history_record *row)
 {
-    return op == HISTORY_ADJUST || op == HISTORY_CORRECTION;
+    return row->op == HISTORY_ADJUST || row->op == HISTORY_CORRECTION ||
+           (history->by_occurred && observation_times_need_texts(row));
 }
 /* Takes the rows in log order, with their index. Returns false if it needs no more. */
 bool signed_history_add(struct signed_history *history, const struct history_record *row);

@@ -171,6 +171,8 @@ static bool terms_equal(const struct net_terms *a, const struct net_terms *b,
            same_signed("stated_ms", a->stated_ms[DAMAGED], b->stated_ms[DAMAGED], difference) &&
            same_signed("stated_ms", a->stated_ms[INSPECTION], b->stated_ms[INSPECTION],
                        difference) &&
+           same_signed("assumed_units", a->assumed_units, b->assumed_units, difference) &&
+           same_signed("assumed_ms", a->assumed_ms, b->assumed_ms, difference) &&
            same_signed("guesses", a->guesses, b->guesses, difference);
 }
 
@@ -213,8 +215,7 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            same_signed("basis_ms", a->details.basis_ms, b->details.basis_ms, difference) &&
            terms_equal(&a->details.basis_terms, &b->details.basis_terms, difference) &&
            terms_equal(&a->details.terms, &b->details.terms, difference) &&
-           same_signed("moves_blocked_lot", a->details.moves_blocked_lot,
-                       b->details.moves_blocked_lot, difference) &&
+           same_signed("revision", a->details.revision, b->details.revision, difference) &&
            same_signed("report_ms", a->report_ms, b->report_ms, difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
            lots_equal(a->lots, b->lots, difference) &&

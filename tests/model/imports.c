@@ -190,6 +190,11 @@ void imports_note_stock(struct model *model, const struct ledger_command *comman
     did->quantity = command->quantity;
 }
 
+void imports_note_correction(struct model *model, const struct ledger_command *command)
+{
+    make_level(model, command)->flags |= model_version(model) >= 8 ? IMPORTED_CORRECTION : 0;
+}
+
 void imports_note_size(struct model *model, const struct ledger_command *command, int64_t change)
 {
     struct import *import = imports_find(model, imports_tag(command));
@@ -454,8 +459,14 @@ static void undo_level(struct model *model, const struct ledger_command *command
                                          .previous_basis_ms = stock_basis_ms(&wanted),
                                          .last_count_ms = wanted.observed.last_count_ms,
                                          .basis_terms = sightings_terms(model, &wanted.observed)};
-    bool corrects =
-        balance_has_row(by) || (model_version(model) >= 7 && details_change_shortfall(&by.details));
+    bool had_corrected = (level->did.flags & IMPORTED_CORRECTION) != 0;
+    if (had_corrected && withdrawn.verdict == LEDGER_COUNT_STALE) {
+        by.details.basis_ms = stock_basis_ms(&wanted);
+        by.report_ms = level->did.before.time_ms;
+    }
+    bool corrects = (had_corrected && withdrawn.verdict == LEDGER_OK) || by.details.basis_ms != 0 ||
+                    balance_has_row(by) ||
+                    (model_version(model) >= 7 && details_change_shortfall(&by.details));
     bool retires = wanted.retired != before.retired;
     restore_policies(model, stock, level, &wanted);
     wanted.retired = before.retired;

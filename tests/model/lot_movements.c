@@ -140,18 +140,6 @@ void lots_restore_marks(struct model *model, const struct booking *booking, stru
     }
 }
 
-bool lots_moves_blocked(struct model *model, const struct booking *booking, int64_t since_ms)
-{
-    struct shelf shelf = lots_load(model, LEVEL_OF(booking), booking->by.lots);
-    struct lot_units change;
-    bool was_blocked = false;
-    FOR_EACH_LOT (change, booking->by.lots) {
-        was_blocked |= lots_was_blocked_since(&shelf, lots_on(&shelf, change.lot), since_ms);
-    }
-    lots_free(&shelf);
-    return was_blocked;
-}
-
 int64_t lots_foresee(struct model *model, const struct booking *booking, struct balance *balance,
                      struct outcome *outcome)
 {

@@ -173,8 +173,6 @@ int64_t lots_foresee(struct model *model, const struct booking *booking, struct 
 /* A late arrival of blocked lots brings back marks for which a feed by lot had too few units. */
 void lots_restore_marks(struct model *model, const struct booking *booking, struct balance *balance,
                         struct outcome *outcome);
-/* Returns whether a lot of the movement has been blocked at or after since_ms. */
-bool lots_moves_blocked(struct model *model, const struct booking *booking, int64_t since_ms);
 /* Changes the balances, and returns the corrections for what was not applied. */
 struct bytes lots_move(struct model *model, const struct booking *booking, struct outcome *outcome);
 /* Judges a departure after its rows are written. */

@@ -139,8 +139,12 @@ void movements_write(struct model *model, const struct booking *booking, struct 
         booking->by,
         balance_add(outcome->shown, -1, balance_add(start, 1, booking->by)),
     };
-    bool names_basis = model_version(model) >= 8 && first_to_see(&now, outcome) != 0;
-    bool moves_blocked_lot = names_basis && lots_moves_blocked(model, booking, outcome->time_ms);
+    const struct mark_state *marks = outcome->observed.marks;
+    bool assumes = marks[DAMAGED].assumed != now.observed.marks[DAMAGED].assumed ||
+                   marks[INSPECTION].assumed != now.observed.marks[INSPECTION].assumed;
+    bool was_seen = first_to_see(&now, outcome) != 0;
+    bool names_basis = model_version(model) >= 8 &&
+                       (was_seen || (assumes && stock_basis_ms(&now) > NEVER_OBSERVED_MS));
     rows[booking->by.on_hand < 0 ? 0 : 2].lots = lots_move(model, booking, outcome);
     if (names_basis || rows[0].on_hand + rows[2].on_hand != 0 ||
         now.observed.shortfall != outcome->observed.shortfall) {
@@ -159,9 +163,11 @@ void movements_write(struct model *model, const struct booking *booking, struct 
         rows[1].details.basis_ms = stock_basis_ms(&after);
         rows[1].details.basis_terms = sightings_terms(model, &after.observed);
         rows[1].details.basis_terms.guesses |= sightings_terms(model, &now.observed).guesses;
-        rows[1].details.moves_blocked_lot = moves_blocked_lot;
+        rows[1].details.revision = outcome->effect.quantity - !was_seen * booking->by.on_hand;
     }
-    rows[0].report_ms = rows[2].report_ms = first_to_see(&now, outcome);
+    rows[0].report_ms = rows[2].report_ms = was_seen || rows[1].details.revision == 0
+                                                ? first_to_see(&now, outcome)
+                                                : rows[1].details.basis_ms;
     int last = balance_has_row(rows[2]) ? 2 : 1;
     for (int i = balance_has_row(rows[0]) ? 0 : 1; i <= last; i++) {
         bool is_correction = i != 1;

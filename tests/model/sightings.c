@@ -220,15 +220,18 @@ struct net_terms sightings_terms(const struct model *model, const struct stock_o
     }
     const struct mark_state *marks = observed->marks;
     bool adds_marks = (observed->net_of & NET_OF_UNSELLABLE) != 0;
-    bool are_marks_reported = marks[DAMAGED].hidden == 0 && marks[INSPECTION].hidden == 0 &&
-                              marks[DAMAGED].assumed == 0 && marks[INSPECTION].assumed == 0;
+    bool has_unnamed = !adds_marks && observed->unnamed_units != 0;
+    int64_t assumed = marks[DAMAGED].assumed + marks[INSPECTION].assumed - observed->overlap_units;
     return (struct net_terms){
         .net_of = observed->net_of,
         .orders_until_ms =
             (observed->net_of & NET_OF_CONFIRMED) != 0 ? observed->orders_until_ms : 0,
         .stated_ms = {adds_marks * marks[DAMAGED].stated_ms,
                       adds_marks * marks[INSPECTION].stated_ms},
-        .guesses = (adds_marks && !are_marks_reported ? NET_ASSUMED_MARKS : 0) |
+        .assumed_units = adds_marks * assumed +
+                         has_unnamed * (observed->unnamed_units - observed->omitted_units),
+        .assumed_ms = adds_marks * observed->assumed_ms,
+        .guesses = (has_unnamed ? NET_UNNAMED_UNITS : 0) |
                    (adds_marks && observed->overlap_units != 0 ? NET_GUESSED_OVERLAP : 0)};
 }
 
@@ -242,6 +245,8 @@ static void book(struct model *model, const struct ledger_command *command, stru
     own.net_of = sighting->net_of;
     own.orders_until_ms = sighting->orders_until_ms;
     own.overlap_units = sighting->overlap_units;
+    own.unnamed_units = sighting->unnamed_units;
+    own.omitted_units = sighting->omitted_units;
     const struct signed_details details = {.is_stored = true,
                                            .shortfall_before = now.observed.shortfall,
                                            .shortfall_after = plan->balance.observed.shortfall,
@@ -421,6 +426,9 @@ static enum ledger_verdict judge_and_book(struct model *model, const struct ledg
                        : command->reactivate && state_is_retired_everywhere(model, command->sku);
     if (sighting->import != 0) {
         imports_note_stock(model, command, sighting, plan.changes, revives);
+        if (plan.signed_change != 0) {
+            imports_note_correction(model, command);
+        }
         imports_note_size(model, command,
                           farther_from_zero(plan.signed_change, sighting->largest_lot_change));
     }

@@ -897,6 +897,7 @@ struct imported_level *imports_make_level(struct model *model, int64_t tag, stru
                                           uint32_t warehouse);
 bool imports_is_undone(const struct model *model, const struct ledger_command *command);
 bool imports_has_row(const struct model *model, const struct ledger_command *command);
+void imports_note_correction(struct model *model, const struct ledger_command *command);
 void imports_note_stock(struct model *model, const struct ledger_command *command,
                         const struct sighting *sighting, bool changes, bool revives);
 void imports_note_size(struct model *model, const struct ledger_command *command, int64_t change);

@@ -271,6 +271,7 @@ static void fix_change(const struct leap *rewind, struct change *change)
     struct net_terms *terms[] = {&change->row.details.basis_terms, &change->row.details.terms};
     for (int i = 0; i < 2; i++) {
         fix(rewind, &terms[i]->orders_until_ms);
+        fix(rewind, &terms[i]->assumed_ms);
         fix(rewind, &terms[i]->stated_ms[DAMAGED]);
         fix(rewind, &terms[i]->stated_ms[INSPECTION]);
     }

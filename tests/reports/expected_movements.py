@@ -64,11 +64,14 @@ class Level:
         self.corrections.append(Change(cause, difference, booked, occurred, rests_on=observation))
         self.observations.append(observation)
 
-    def undo(self, booked: int) -> None:
-        """Withdraws the newest observation, with the offsets that rest on it."""
-        withdrawn = self.observations.pop()
+    def undo(self, booked: int, position: int = -1) -> None:
+        """Withdraws an observation, with the offsets that rest on it. Any later one takes their units over."""
+        withdrawn = self.observations.pop(position)
         units = sum(each.units for each in self.corrections if each.rests_on is withdrawn)
         self.corrections.append(Change("offsets", -units, booked, withdrawn.time))
+        if 0 <= position < len(self.observations):
+            later = self.observations[position]
+            self.corrections.append(Change("offsets", units, booked, later.time, rests_on=later))
 
     def summary(self, since: int, until: int, *, by_occurred: bool, cut_off: int = 0) -> dict[str, object]:
         def date_of(booked: int, occurred: int) -> int:

@@ -58,6 +58,45 @@ class Figures(Case):
         self.book(60)
         self.assertEqual(self.quantities(27, 30, 32, 40), [10, 9, 7, 7])
 
+    def test_an_undo_that_changes_no_quantity_corrects_its_month(self):
+        for (version, closing), later in itertools.product(
+            ((7, 999), (8, 9)),
+            (["set A 9 as-of=-1h import=right"], ["set A 9"], count("c", 9), ["set A 9 as-of=-1h import=wrong"]),
+        ):
+            self.open_at_version(version)
+            self.book(1, "set A 10")
+            self.book(29, "set A 1000 as-of=-1h import=wrong")
+            self.book(29.5, "sell o A=1")
+            self.book(32, *later)
+            self.book(33, "undo wrong")
+            self.assertEqual(self.closings(**CLOSED), f"{closing} 9 9", later)
+            self.assertEqual(self.quantities(28, 30, 40), [10, closing, 9], later)
+            self.assertEqual(self.closings(), "999 9 9", later)
+
+    def test_a_count_after_an_undone_feed_finds_only_the_real_loss(self):
+        self.book(1, "set A 10")
+        self.book(10, "set A 1000 import=wrong")
+        self.book(12, "sell o A=1 occurred=-3d")
+        self.book(32, *count("c", 5))
+        self.book(33, "undo wrong")
+        self.book(34, "sell p A=2 occurred=-25d")
+        self.book(60)
+        self.assertEqual(self.row(0, 30, **OCCURRED)["closing"], 7)
+        self.assertEqual(self.row(30, 60, **OCCURRED), {"opening": 7, "counts": -2, "closing": 5})
+
+    def test_a_superseded_import_is_undone_in_the_first_open_month(self):
+        for first in (["set A 10"], []):
+            self.open()
+            self.book(1, *first)
+            self.book(29, "set A 1000 as-of=-1h import=wrong")
+            self.book(32, "set A 10 as-of=-1h import=right")
+            self.book(40, "undo wrong")
+            self.assertEqual(self.closings(**CLOSED), "1000 10 10")
+            self.assertEqual(self.closings(**OCCURRED), f"{10 * len(first)} 10 10")
+            self.book(101, "undo right")
+            self.book(130)
+            self.assertEqual(self.quantities(30, 40, 110), [10 * len(first)] * 3)
+
     def test_an_undone_first_import_leaves_no_opening(self):
         self.book(31, "set A 1000 as-of=-1h import=wrong", "adjust A +2 occurred=-9d")
         self.book(33, "undo wrong")
@@ -134,24 +173,89 @@ class Figures(Case):
         self.book(32, "set A 10 as-of=-4d import=feed")
         self.assertEqual(self.closings(**CLOSED), "10 10 10")
 
-    def test_a_revision_that_depends_on_a_blocked_lot_is_estimated(self):
-        for lot, figure, closings in (("L1", 6, r"\d+~ 8~ 8"), ("L2", 4, "8 8 8")):
+    def test_late_marks_reach_the_figure_that_preceded_their_assumption(self):
+        for days, later in itertools.product((6, 2), ([], ["set A 10"], ["set A 10 net-unsellable"])):
             self.open()
-            self.book(1, "set A 10 lot=L1:4 lot=L2:6", "block A L1")
-            self.book(29, f"set A {figure} net-unsellable as-of=-1h import=feed")
-            self.book(32, "set A 8")
-            self.book(33, f"adjust A -2 lot={lot}:2 occurred=-6d")
-            self.assertRegex(self.closings(**CLOSED), f"^{closings}$")
+            self.book(1, "set A 10")
+            self.book(29, f"set A {8 if days == 6 else 10} net-unsellable")
+            self.book(32, "mark A 2 force from=damaged as=sellable occurred=-1h")
+            self.book(32.5, *later)
+            self.book(33, f"mark A 2 from=sellable as=damaged occurred=-{days}d")
+            self.assertEqual(self.closings(**CLOSED), "10 10 10", (days, later))
+            self.assertEqual(self.quantities(30, 32, 40), [10, 10, 10], (days, later))
+
+    def test_marks_that_are_never_reported_leave_a_quantity_estimated(self):
+        """The shelf had 10 units on day 30 if they were damaged before the figure, and 8 if after it."""
+        self.book(1, "set A 8")
+        self.book(29, "set A 8 net-unsellable")
+        self.book(32, "mark A 2 force discard from=damaged occurred=-1h")
+        self.assertEqual(self.closings(**CLOSED), "10~ 8~ 8")
+
+    def test_a_late_movement_revises_the_figures_that_left_its_lot_out(self):
+        figures = {
+            "net": "6 net-unsellable",
+            "omitted": "6 by-lot lot=L2:6",
+            "unnamed": "8 by-lot lot=L2:6",
+            "listed": "8 by-lot lot=L1:2 lot=L2:6",
+            "whole": "8",
+        }
+        for first, second in itertools.product(figures, repeat=2):
+            self.open()
+            self.book(1, "set A 11 lot=L1:4 lot=L2:7", "block A L1")
+            self.book(29, f"set A {figures[first]} as-of=-1h import=first")
+            self.book(32, f"set A {figures[second]} as-of=-1h import=second")
+            self.book(33, "adjust A -2 lot=L1:2 occurred=-6d", "adjust A -1 lot=L2:1 occurred=-6d")
+            self.assertEqual(self.closings(**CLOSED), "8 8 8", (first, second))
+            self.assertEqual(self.quantities(28, 30, 33), [8, 8, 8], (first, second))
+
+    def test_a_lot_is_left_out_only_while_it_was_blocked(self):
+        for blocked, unblocked, figure in ((20, 31, 5), (20, 28, 7), (30, 31, 7)):
+            self.open()
+            self.book(1, "set A 10 lot=L1:4 lot=L2:6")
+            steps = {blocked: "block A L1", unblocked: "unblock A L1", 29: f"set A {figure} net-unsellable"}
+            for day, step in sorted(steps.items()):
+                self.book(day, step)
+            self.book(32, "set A 7")
+            self.book(33, "adjust A -2 lot=L1:2 occurred=-6d", "adjust A -1 lot=L2:1 occurred=-6d")
+            for day in (50, 52, 54):  # the lot's record forgets the first recall
+                self.book(day, "block A L1")
+                self.book(day + 1, "unblock A L1")
+            self.assertEqual(self.closings(**CLOSED), "7 7 7", (blocked, unblocked))
+
+    def test_a_late_delivery_first_repays_the_deficit_of_a_left_out_lot(self):
+        self.book(1, "set A 6 lot=L2:6", "lot A L1", "block A L1")
+        self.book(28, "sell o A=2 force lot=L1:2")
+        self.book(29, "set A 6 by-lot lot=L2:6")
+        self.book(32, "set A 9 by-lot lot=L1:3 lot=L2:6")
+        self.book(33, "adjust A +5 force lot=L1:5 occurred=-6d")
+        self.assertEqual(self.closings(**CLOSED), "9~ 9~ 9")
 
     def test_a_guessed_overlap_is_estimated_until_the_next_count(self):
-        for counted in (8, 10):
+        """Equal commands for two shelves: the damaged units are in the blocked lot (8), or in the other (10)."""
+        for shelf in (8, 10):
             self.open()
             self.book(1, "set A 10 lot=L1:4 lot=L2:6", "block A L1")
             self.book(29, "set A 4 net-unsellable damaged=2")
-            self.assertEqual(self.closings(**OCCURRED), "8~ 8~ 8~")
-            self.book(101, *count("c", counted))
+            self.book(70, "reserve o A=1")
+            for basis in (OCCURRED, {}):
+                self.assertEqual(self.closings(**basis), "8~ 8~ 8~")
+            self.book(101, *count("c", shelf))
             self.book(130)
-            self.assertEqual(self.row(110, 120, **OCCURRED), {"opening": counted, "closing": counted})
+            for basis in (OCCURRED, {}):
+                mark = {"estimatedLevels": 1} if shelf != 8 else {}  # a count of 8 confirms the guess
+                self.assertEqual(self.row(60, 90, **basis), {"opening": 8, "closing": 8} | mark)
+                self.assertEqual(self.row(110, 120, **basis), {"opening": shelf, "closing": shelf})
+
+    def test_a_total_that_rests_on_forgotten_lots_of_marks_is_estimated(self):
+        self.book(1, "set A 13 lot=L1:2 lot=L2:11", "block A L2")
+        self.book(2, "mark A 3 from=sellable as=damaged lot=L1:2 lot=L2:1")
+        self.book(2, "mark A 2 from=sellable as=inspection lot=L2:2")
+        self.book(20, "set A 10 by-lot lot=L1:0 lot=L2:10")
+        self.book(25, "set A 0 net-unsellable as-of=-1h import=feed")
+        self.book(26, "mark A 3 force discard from=damaged occurred=-10d lot=L1:2 lot=L2:1")
+        self.book(27, "mark A 2 force discard from=inspection occurred=-5d lot=L2:2")
+        for basis in (CLOSED, {}):
+            self.assertEqual(self.closings(**basis), "7~ 7~ 7~")  # the shelf has 8
 
     def test_net_figures_and_late_damage_in_any_order(self):
         for seed in range(20):
@@ -288,6 +392,7 @@ class Story:
         self.levels = collections.defaultdict(Level)
         self.counts = {}  # by stock level: (id, time, units), until it is posted
         self.imports = {}  # by stock level: the id of its newest observation, if that can be undone
+        self.feeds = collections.defaultdict(dict)  # by stock level and id: those that made a correction
         self.transfers = []
         self.seen = collections.Counter()
         self.now = self.late = 0
@@ -336,6 +441,8 @@ class Story:
                 self.imports[key] = f"i{self.now}"
             self.ledger.send(f"set {name} {units} as-of=-{self.late}ms import=i{self.now}")
             level.observe("sets", units, self.now, time)
+            if key in self.imports:
+                self.feeds[key][self.imports[key]] = level.observations[-1]
             self.seen.update(feeds=1)
 
     def count(self, key, _):
@@ -351,7 +458,18 @@ class Story:
             self.ledger.send(f"submit {count_id} {key[0]}={units}")
 
     def undo(self, key, _):
-        if key in self.imports:
+        observations = self.levels[key].observations
+        superseded = [
+            (name, observations.index(feed))
+            for name, feed in self.feeds[key].items()
+            if feed in observations[:-1] and feed.time > self.now - 2 * MONTH
+        ]
+        if superseded and self.dice.random() < 0.5:
+            name, position = self.dice.choice(superseded)
+            self.ledger.send(f"undo {name}")
+            self.levels[key].undo(self.now, position)
+            self.seen.update(superseded_undos=1)
+        elif key in self.imports:
             self.ledger.send(f"undo {self.imports.pop(key)}")
             self.levels[key].undo(self.now)
             self.seen.update(undos=1)
@@ -431,7 +549,8 @@ class Months(Case):
                 self.check(story, filed, seen)
                 seen += story.seen
         print("exercised:", dict(seen))
-        self.assertGreater(min(seen[name] for name in ("undos", "counts", "lost", "discarded", "moved_in")), 100)
+        kinds = "undos", "superseded_undos", "counts", "lost", "discarded", "moved_in"
+        self.assertGreater(min(seen[name] for name in kinds), 100)
 
 
 if __name__ == "__main__":

@@ -195,9 +195,11 @@ static int64_t revise_added_units(struct ledger *ledger, const struct posting *p
         return change_omitted_units(observed, change);
     }
     change += observed->overlap_units;
-    observed->overlap_units =
-        clamp(observed->overlap_units + change_of_overlap(ledger, posting, plan, moved, &later), 0,
-              LIMIT_QUANTITY);
+    int64_t overlap =
+        observed->overlap_units + change_of_overlap(ledger, posting, plan, moved, &later);
+    /* The overlap can have grown unnoticed, when the ledger forgot the lots of some marks. */
+    plan->guesses_total = overlap < 0;
+    observed->overlap_units = clamp(overlap, 0, LIMIT_QUANTITY);
     return change - observed->overlap_units;
 }
 
@@ -220,19 +222,6 @@ int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *pos
         }
     }
     return units;
-}
-
-bool ledger_moves_blocked_lot(struct ledger *ledger, const struct posting *posting, int64_t time_ms)
-{
-    struct lot_units change;
-    for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
-        struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
-        if (lot_was_blocked_since(ledger, lots, level_lots_get(ledger, lots, change.lot),
-                                  time_ms)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,

@@ -62,9 +62,6 @@ enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct 
  * caller raises them again, by at most the returned number. */
 int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *posting,
                                 const struct movement_plan *plan);
-/* Returns whether any of the posting's lots has been blocked at or after time_ms. */
-bool ledger_moves_blocked_lot(struct ledger *ledger, const struct posting *posting,
-                              int64_t time_ms);
 /* Plans the lot changes of a late movement. Returns 0 and plans nothing unless an observation
  * includes the movement.
  *

@@ -265,6 +265,9 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
     if (!observation->is_feed || !level->found || observation_changes(observation)) {
         imported->flags |= IMPORTED_CHANGE;
     }
+    if (observation->signed_change != 0 && ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        imported->flags |= IMPORTED_CORRECTION;
+    }
     if (revives) {
         imported->flags |= IMPORTED_REVIVAL | IMPORTED_CHANGE;
     }

@@ -15,6 +15,7 @@
 #include <assert.h>
 
 #include "commands/lots/lot_movements.h"
+#include "commands/lots/lot_reporting.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/cutoffs.h"
 #include "commands/stock/limits.h"
@@ -167,6 +168,40 @@ static int64_t including_observation_ms(const struct ledger *ledger,
                                                       : stock_basis_ms(stock);
 }
 
+static bool changes_assumed_marks(const struct stock_observed *before,
+                                  const struct stock_observed *after)
+{
+    bool changes = false;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        changes = changes || before->marks[i].assumed != after->marks[i].assumed;
+    }
+    return changes;
+}
+
+/* Gives the stock level the plan's observed state, and returns the details of the movement's row.
+ * observed_ms is the result of including_observation_ms. */
+static struct signed_details update_observed(const struct ledger *ledger,
+                                             struct stock_record *stock,
+                                             const struct movement_plan *plan, int64_t observed_ms)
+{
+    bool is_included = observed_ms > NEVER_OBSERVED_MS;
+    bool names_basis = is_included || (changes_assumed_marks(&stock->observed, &plan->observed) &&
+                                       stock_basis_ms(stock) > NEVER_OBSERVED_MS &&
+                                       ledger_has(ledger, FEATURE_REPORT_TIMES));
+    int64_t shortfall = stock->observed.shortfall;
+    int64_t earlier_guesses = names_basis ? observed_net_terms(&stock->observed).guesses : 0;
+    stock->observed = plan->observed;
+    struct signed_details details = ledger_signed_details(ledger, stock, shortfall, observed_ms);
+    if (names_basis) {
+        details.basis_ms = stock_basis_ms(stock);
+        details.basis_terms = observed_net_terms(&stock->observed);
+        details.basis_terms.guesses |= earlier_guesses;
+        details.revision =
+            plan->effect.quantity - (is_included ? 0 : plan->movement.change.on_hand);
+    }
+    return details;
+}
+
 static void write_correction(struct ledger *ledger, struct posting correction,
                              struct stock_quantities change, struct bytes lots, int64_t time_ms,
                              int64_t observed_ms)
@@ -195,24 +230,18 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
     int64_t time_ms = plan->movement.time_ms;
     struct posting row = *posting;
     int64_t observed_ms = including_observation_ms(ledger, stock, plan);
-    bool moves_blocked_lot =
-        observed_ms > NEVER_OBSERVED_MS && ledger_moves_blocked_lot(ledger, posting, time_ms);
     /* Corrections of lots go before a departure, and after an arrival. */
     struct bytes lots_before = {NULL, 0};
     struct bytes lots_after = {NULL, 0};
+    struct bytes lot_facts = {};
     if (posting_has_lots(posting)) {
         *(posting->change.on_hand < 0 ? &lots_before : &lots_after) =
             ledger_book_lots(ledger, posting, plan);
+        lot_facts = ledger_list_moved_lot_facts(ledger, posting, plan);
     }
-    int64_t shortfall = stock->observed.shortfall;
-    int64_t earlier_guesses = observed_net_terms(&stock->observed).guesses;
-    stock->observed = plan->observed;
-    struct signed_details details = ledger_signed_details(ledger, stock, shortfall, observed_ms);
-    if (observed_ms > NEVER_OBSERVED_MS) {
-        details.basis_ms = stock_basis_ms(stock);
-        details.basis_terms = observed_net_terms(&stock->observed);
-        details.basis_terms.guesses |= earlier_guesses;
-        details.moves_blocked_lot = moves_blocked_lot;
+    struct signed_details details = update_observed(ledger, stock, plan, observed_ms);
+    if (details.revision != 0 && !details_show_inclusion(&details)) {
+        observed_ms = details.basis_ms;
     }
     bool is_corrected = plan->after.on_hand != before.on_hand + posting->change.on_hand;
 
@@ -227,7 +256,9 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
     bool restores_hold = posting->op == HISTORY_RESERVE;
     row.occurred_ms = plan->movement.is_late || restores_hold ? time_ms : 0;
     bool has_details = is_corrected || details_change_shortfall(&details) || details.basis_ms != 0;
-    row.details = has_details ? &details : nullptr;
+    details = has_details ? details : (struct signed_details){};
+    details.lot_facts = lot_facts;
+    row.details = &details;
     ledger_apply_posting(ledger, &row);
     write_correction(ledger, *posting, final_correction, lots_after, time_ms, observed_ms);
 

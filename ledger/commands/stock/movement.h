@@ -85,6 +85,7 @@ struct movement_plan {
     int64_t reassignable;
     /* The history since the observation is purged or too long, so the result may be inexact. */
     bool lacks_history;
+    bool guesses_total; /* see LOT_FACT_GUESSED_TOTAL */
 };
 
 /* Computes the result of the posting. The movement's time is posting->occurred_ms if that is set,

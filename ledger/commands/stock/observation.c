@@ -10,6 +10,7 @@
 
 #include "base/planted.h"
 #include "commands/lots/lot_observations.h"
+#include "commands/lots/lot_reporting.h"
 #include "commands/lots/lot_sweep.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/departure.h"
@@ -148,6 +149,8 @@ static struct net_terms net_terms_of(const struct observation *observation,
     observed.net_of = observation->net_of;
     observed.orders_until_ms = observation->orders_until_ms;
     observed.overlap_units = observation->overlap_units;
+    observed.unnamed_units = observation->unnamed_units;
+    observed.omitted_units = observation->omitted_units;
     return observed_net_terms(&observed);
 }
 
@@ -187,6 +190,7 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     }
     if (stock->has_lots != 0 || observation->is_by_lot) {
         ledger_observe_lots(ledger, slot, observation);
+        details.lot_facts = ledger_list_observed_lot_facts(ledger, slot, observation);
     }
     if (needs_history_row && can_omit_observed_state(ledger, observation, &correction)) {
         stock->observed = (struct stock_observed){0};

@@ -193,11 +193,16 @@ struct net_terms observed_net_terms(const struct stock_observed *observed)
     }
     if ((observed->net_of & NET_OF_UNSELLABLE) != 0) {
         terms.guesses = observed->overlap_units != 0 ? NET_GUESSED_OVERLAP : 0;
+        terms.assumed_units = -observed->overlap_units;
+        terms.assumed_ms = observed->assumed_ms;
         for (int i = 0; i < STOCK_MARK_COUNT; i++) {
             const struct mark_state *mark = &observed->marks[i];
             terms.stated_ms[i] = mark->stated_ms;
-            terms.guesses |= (mark->hidden | mark->assumed) != 0 ? NET_ASSUMED_MARKS : 0;
+            terms.assumed_units += mark->assumed;
         }
+    } else if (observed->unnamed_units != 0) {
+        terms.guesses = NET_UNNAMED_UNITS;
+        terms.assumed_units = observed->unnamed_units - observed->omitted_units;
     }
     return terms;
 }

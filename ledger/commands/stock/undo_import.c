@@ -256,7 +256,16 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     if (ledger_has(ledger, FEATURE_REPORT_TIMES)) {
         details.basis_terms = observed_net_terms(&level->record.observed);
     }
-    bool corrects = withdrawal_corrects(&withdrawal) || details_change_shortfall(&details);
+    /* Reports by occurrence need a row even if the undo changes only the past. */
+    bool is_superseded = withdrawal.verdict == LEDGER_COUNT_STALE;
+    bool corrects_past = (imported.flags & IMPORTED_CORRECTION) != 0 &&
+                         (withdrawal.verdict == LEDGER_OK || is_superseded);
+    if (corrects_past && is_superseded) {
+        details.basis_ms = details.previous_basis_ms;
+        withdrawal.report_ms = imported.before.time_ms;
+    }
+    bool corrects =
+        withdrawal_corrects(&withdrawal) || details_change_shortfall(&details) || corrects_past;
     restore_policies(undo, level, &imported);
     save_edits(undo, level, &before, corrects);
     if (withdrawal.change.on_hand != 0) {

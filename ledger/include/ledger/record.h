@@ -550,7 +550,7 @@ enum history_origin {
 };
 
 enum {
-    NET_ASSUMED_MARKS = 1,   /* some marks were hidden or assumed (struct mark_state) */
+    NET_UNNAMED_UNITS = 1,   /* stock_observed.unnamed_units was not 0 */
     NET_GUESSED_OVERLAP = 2, /* stock_observed.overlap_units was not 0 */
     NET_GUESSES_ALL = 3,
 };
@@ -560,15 +560,19 @@ enum {
 struct net_terms {
     int64_t net_of;
     int64_t orders_until_ms;
-    /* Only with NET_OF_UNSELLABLE: */
-    int64_t stated_ms[STOCK_MARK_COUNT];
     int64_t guesses;
+    /* The added units that no movement accounts for yet: the assumed marks less overlap_units, or
+     * with NET_UNNAMED_UNITS, unnamed_units less omitted_units. It may be negative. */
+    int64_t assumed_units;
+    /* Only with NET_OF_UNSELLABLE: */
+    int64_t assumed_ms;
+    int64_t stated_ms[STOCK_MARK_COUNT];
 };
 
 /* What the movement report needs besides on_hand. From ledger version 7 on, it is in the row of
  * each observation and undo. A movement's row has it if the shortfall changed, or on_hand changed
- * by another amount than the movement's, and from version 8 on if an observation included it. It
- * then covers the corrections beside that row too. */
+ * by another amount than the movement's, and from version 8 on if it has basis_ms. It then covers
+ * the corrections beside that row too. */
 struct signed_details {
     bool is_stored;
     int64_t shortfall_before;
@@ -581,14 +585,23 @@ struct signed_details {
      * The observation at previous_basis_ms is a count if the two times are equal, and else a set.
      */
     int64_t last_count_ms;
-    /* From ledger version 8 on: the newest observation that included a movement, or 0. */
+    /* From ledger version 8 on: the observation that on_hand is based on, or 0. A movement has it
+     * if that observation included it, or if it changed the assumed marks. An undo has it if that
+     * observation had superseded the import, so that only the past changes. */
     int64_t basis_ms;
     /* Of that observation or, in the row of an observation or undo, of previous_basis_ms. */
     struct net_terms basis_terms;
     struct net_terms terms; /* of the row's own observation */
-    /* 1 if a movement with basis_ms has units of a lot that has been blocked since it occurred. */
-    int64_t moves_blocked_lot;
+    int64_t revision;       /* how a movement changed the units that were added to its basis */
+    /* For a movement or a SET, even without is_stored: see records/lot_facts.h. */
+    struct bytes lot_facts;
 };
+
+/* Returns whether an observation included the movement. Only from ledger version 8 on. */
+static inline bool details_show_inclusion(const struct signed_details *details)
+{
+    return details->basis_ms != 0 && details->previous_basis_ms > NEVER_OBSERVED_MS;
+}
 
 static inline bool details_change_shortfall(const struct signed_details *details)
 {
@@ -650,8 +663,9 @@ struct history_record {
     struct signed_details details;
     /* From ledger version 8 on: when the row takes effect in reports by occurrence, or 0 if no such
      * time is stored. Unlike occurred_ms, it affects no rule. It is:
-     * - for an undo, the time of the oldest observation that was withdrawn;
-     * - for an offset, the time of the observation that included the movement;
+     * - for an undo, the time of the oldest observation that was withdrawn or, with
+     *   details.basis_ms, of the observation before the import;
+     * - for an offset, the time of the observation that included the movement, or that it revises;
      * - for units that were discarded on arrival or lost in transit, when that occurred. */
     int64_t report_ms;
 };
@@ -978,6 +992,8 @@ enum {
     IMPORTED_REVIVAL = 4,
     IMPORTED_POLICY = 8, /* shifted left by enum stock_policy */
     IMPORTED_REPLACED_RECORD = IMPORTED_POLICY << STOCK_POLICIES, /* see imported_level.replaced */
+    /* From ledger version 8 on: an observation of the import changed the signed quantity. */
+    IMPORTED_CORRECTION = 2 * IMPORTED_REPLACED_RECORD,
 };
 
 /* What an import did to one stock level. */

@@ -182,9 +182,10 @@ enum ledger_feature {
      * provisional lot, and a date ended that state. */
     FEATURE_RECALLED_SPELLINGS = 8,
     /* History rows lacked the times and origins that reports need:
-     * - An undo did not store the time of the observation that it withdrew.
+     * - An undo did not store the time of the observation that it withdrew, and wrote no row if it
+     *   changed only the past.
      * - An offset did not store which observation had included the movement.
-     * - No row stored which units an observation had left out.
+     * - No row stored which units an observation had left out, or the ledger had assumed.
      * - Units that were discarded on arrival or lost in transit dropped their occurred_at.
      * - A LOST row did not record whether its units came from outside. */
     FEATURE_REPORT_TIMES = 8,

@@ -11,6 +11,7 @@
 #include "ledger/record.h"
 #include "records/history_record.h"
 #include "records/key.h"
+#include "records/lot_facts.h"
 #include "text.h"
 
 #define STOCK_OF_1                                                                                 \
@@ -695,6 +696,33 @@ static void the_partial_history_decoder_reads_the_same_numbers(void **state)
     buffer_free(&again);
 }
 
+static void the_partial_history_decoder_reads_facts_about_lots(void **)
+{
+    const struct lot_fact written = {
+        LOT_FACT_BLOCKED, lot_fact_tag(TEXT("L1")), -2, -1, 5, 9, 7, 1};
+    struct history_record sale = {.has_available = true, .op = HISTORY_DEDUCT, .time_ms = 1000};
+    struct buffer facts = {};
+    struct buffer value = {};
+    struct history_record back;
+    struct lot_fact fact;
+    struct error error;
+    lot_fact_write(&facts, &written);
+    sale.details.lot_facts = buffer_bytes(&facts);
+    history_record_encode(&value, &sale);
+    assert_true(history_record_decode_numbers(buffer_bytes(&value), &back, &error));
+    struct reader in = reader_of(back.details.lot_facts);
+    assert_true(lot_fact_next(&in, &fact));
+    assert_memory_equal(&fact, &written, sizeof fact);
+    for (size_t len = 1; len < facts.len; len++) {
+        sale.details.lot_facts.len = len;
+        buffer_clear(&value);
+        history_record_encode(&value, &sale);
+        assert_false(history_record_decode_numbers(buffer_bytes(&value), &back, &error));
+    }
+    buffer_free(&facts);
+    buffer_free(&value);
+}
+
 static void settings_are_written_in_the_oldest_format(void **state)
 {
     (void)state;
@@ -1067,6 +1095,7 @@ int main(void)
         cmocka_unit_test(stocks_of_version_4_store_only_what_they_use),
         cmocka_unit_test(rows_of_version_4_store_only_what_they_use),
         cmocka_unit_test(the_partial_history_decoder_reads_the_same_numbers),
+        cmocka_unit_test(the_partial_history_decoder_reads_facts_about_lots),
         cmocka_unit_test(settings_are_written_in_the_oldest_format),
         cmocka_unit_test(the_outcome_is_what_was_sold),
         cmocka_unit_test(stocks_and_history_come_back),

@@ -52,7 +52,7 @@ static const struct fixture_case cases[] = {
      "set A 1000 as-of=-70s import=j => OK ...\n"
      "undo i => OK ...\n"
      "undo j => OK ...\n"
-     "report-times A => CORRECTION@20\n"},
+     "report-times A => CORRECTION@0 CORRECTION@20\n"},
 };
 
 int main(void)
