@@ -111,7 +111,7 @@ static bool summarize(const struct options *options, const struct totals *totals
     printf("%s:", options->property->name);
 #define X(name) printf(" " #name "=%" PRIu64, totals->name);
     STORY_COUNTERS(X)
-    if (totals->compared_closings != 0) {
+    if (totals->closings != 0) {
         CLOSING_COUNTERS(X)
     }
 #undef X

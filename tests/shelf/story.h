@@ -29,15 +29,9 @@ enum { MAX_EPISODES = 64 };
     X(recounted)                                                                                   \
     X(not_compared)
 
-/* The movement report's closings in the property `reports`: those that had to equal the shelf, and
- * those that each exemption skipped. */
-#define CLOSING_COUNTERS(X)                                                                        \
-    X(compared_closings)                                                                           \
-    X(unknown_total_by_booking)                                                                    \
-    X(estimated_unknown_total)                                                                     \
-    X(estimated_assumed_marks)                                                                     \
-    X(estimated_blocked_lot)                                                                       \
-    X(estimated_rowless_observation)
+/* The movement report's closings in the property `reports`: all of them, those that it marks as
+ * estimated, and those of the marked ones that differ from a shelf whose total is unknown. */
+#define CLOSING_COUNTERS(X) X(closings) X(estimated_closings) X(inexact_closings)
 
 struct totals {
 #define X(name) uint64_t name;

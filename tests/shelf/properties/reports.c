@@ -30,11 +30,6 @@ struct diary {
         agreed_ms[MAX_SHELVES]; /* the newest observation that its history row does not explain */
     int64_t basis_ms[MAX_SHELVES];
     bool is_past_inexact[MAX_SHELVES];
-    int64_t net_ms[MAX_SHELVES];              /* the newest observation that left units out */
-    int64_t rowless_ms[MAX_SHELVES];          /* the newest observation that has no row */
-    bool has_revised_net_figure[MAX_SHELVES]; /* a late movement preceded net_ms */
-    bool has_revised_rowless[MAX_SHELVES];    /* likewise, rowless_ms */
-    bool has_assumed_marks[MAX_SHELVES];
     bool has_guessed_overlap; /* in any stock level */
     bool has_been_short[MAX_SHELVES];
     int64_t blocked[MAX_SHELVES];
@@ -172,15 +167,6 @@ static void after_command(struct shop *shop, const struct request *request, cons
             bool is_new = stock_basis_ms(&stock) != diary->basis_ms[at];
             diary->agreed_ms[at] = is_new ? stock_basis_ms(&stock) : diary->agreed_ms[at];
         }
-        if (stock_basis_ms(&stock) != diary->basis_ms[at]) {
-            diary->net_ms[at] = is_net ? stock_basis_ms(&stock) : diary->net_ms[at];
-            diary->rowless_ms[at] = has_changed ? diary->rowless_ms[at] : stock_basis_ms(&stock);
-        }
-        if (has_rows && command->occurred_at_ms != 0) {
-            diary->has_revised_net_figure[at] |= command->occurred_at_ms <= diary->net_ms[at];
-            diary->has_revised_rowless[at] |= command->occurred_at_ms <= diary->rowless_ms[at];
-        }
-        diary->has_assumed_marks[at] |= hides_marks(&stock);
         diary->has_guessed_overlap |= stock.observed.overlap_units != 0;
         note_blocked_units(shop, shelf);
         diary->is_past_block_inexact[at] |=
@@ -246,38 +232,31 @@ static void expect(struct shop *shop, const struct report_request *request, cons
     }
 }
 
-/* Returns the counter of the exemption that lets the shelf's closing differ, or NULL. By
- * occurrence, each exemption applies only if the report marks the closing as estimated. */
-static uint64_t *find_exemption(struct shop *shop, const struct shelf *shelf,
-                                const struct report_request *request, bool is_estimated)
-{
-    const struct diary *diary = shop->hooks.context;
-    struct totals *totals = shop->story->totals;
-    size_t at = shelf_index(shop, shelf);
-    if (!request->by_occurred) {
-        return shelf_total_is_unknown(shelf) ? &totals->unknown_total_by_booking : nullptr;
-    }
-    if (!is_estimated) {
-        return nullptr;
-    }
-    if (shelf_total_is_unknown(shelf)) {
-        return &totals->estimated_unknown_total;
-    }
-    if (diary->has_assumed_marks[at] && shelf->has_net_figure) {
-        return &totals->estimated_assumed_marks;
-    }
-    if (diary->has_revised_net_figure[at] && has_had_blocked_lot(shop, shelf)) {
-        return &totals->estimated_blocked_lot;
-    }
-    return diary->has_revised_net_figure[at] && diary->has_revised_rowless[at]
-               ? &totals->estimated_rowless_observation
-               : nullptr;
-}
-
 static bool selects(const struct report_request *request, const struct shelf *shelf)
 {
     return shelf->warehouse == request->warehouse &&
            bytes_begin_with(shelf->sku, request->sku_prefix);
+}
+
+/* A closing may differ from the shelves only if it is marked, and one of their totals is unknown.
+ */
+static void compare_closing(struct shop *shop, const struct report_request *request,
+                            const struct movement_summary *summary, int64_t units)
+{
+    struct totals *totals = shop->story->totals;
+    bool is_unknown = false;
+    for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        is_unknown |= selects(request, shelf) && shelf_total_is_unknown(shelf);
+    }
+    totals->closings++;
+    totals->estimated_closings += summary->estimated_levels != 0;
+    if (summary->closing != units && summary->estimated_levels != 0 && is_unknown) {
+        totals->inexact_closings++;
+        totals->not_compared++;
+    } else {
+        totals->compared++;
+        expect(shop, request, "closing", (double)summary->closing, (double)units);
+    }
 }
 
 /* The closing quantity is always the next period's opening quantity, even if it is inexact. */
@@ -294,20 +273,7 @@ static void compare_movements(struct shop *shop, const struct report_request *re
     expect(shop, request, "returns", (double)totals->changes[CAUSE_returns],
            (double)story->returned);
     expect(shop, request, "next opening", (double)next.totals.opening, (double)totals->closing);
-    uint64_t *exemption = nullptr;
-    for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
-        if (exemption == nullptr && selects(request, shelf)) {
-            exemption = find_exemption(shop, shelf, request, totals->estimated_levels != 0);
-        }
-    }
-    if (exemption != nullptr) {
-        ++*exemption;
-        shop->story->totals->not_compared++;
-    } else {
-        shop->story->totals->compared++;
-        shop->story->totals->compared_closings++;
-        expect(shop, request, "closing", (double)totals->closing, (double)story->on_hand);
-    }
+    compare_closing(shop, request, totals, story->on_hand);
     movement_report_free(&report);
     movement_report_free(&next);
 }
