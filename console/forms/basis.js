@@ -8,6 +8,7 @@ import { unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { ledgerNow } from "../live.js";
 import { MAX_PAGE_SIZE, readAll } from "../paging.js";
+import { firstTimeOf } from "../scanning/draft.js";
 import { mayRead } from "../scope.js";
 import { keyText, levelsNow } from "../tasks/levels.js";
 import { change, nameText, number, someOf, timeText } from "../words.js";
@@ -53,8 +54,16 @@ const VERBS = {
 };
 const SIGNED = ["SET", "COUNT", "ADJUST"];
 
-/** A form's fields are stored with its list, so a resumed list keeps this one. */
-export const basisField = () => el("input", { type: "hidden", name: FIELD, value: ledgerNow() });
+/**
+ * A form's fields are stored with its list, so a resumed list keeps this one. A list that an earlier release has stored
+ * lacks it, and counts from its first units.
+ * @param {import('../scanning/draft.js').Draft} [draft]
+ */
+export function basisField(draft) {
+  const { entries = [], scans = [] } = draft?.read() ?? {};
+  const value = Math.min(ledgerNow(), ...entries.map(firstTimeOf), ...scans.map(({ at }) => at));
+  return el("input", { type: "hidden", name: FIELD, value });
+}
 
 /** Entries that stay in a list after the others were booked start a new basis. @param {import('../scanning/draft.js').Draft} draft */
 export function renewBasis(draft) {

@@ -169,7 +169,7 @@ class TaskDialog {
         el("button", { type: "button", onclick: () => this.#askToClose() }, "Close"),
         this.continueButton,
       ),
-      basisField(),
+      basisField(task.list?.draft),
     );
     this.preview = el("form", { class: "preview", hidden: true });
     /** @type {HTMLDialogElement} */

@@ -295,6 +295,28 @@ class Documents(TeamCase):
         self.preview(ann, "8 10")
         self.assertFalse(self.is_asked(ann))
 
+    def keep_receipt(self, user: User) -> None:
+        self.expect(10)
+        user.start(f"#/transfer/{self.tag}", "Receive")
+        user.fill(arrived0=4)
+        user.press("Close", "dialog")
+        user.press("Keep for later", "dialog")
+        user.sees("Not sent yet")
+
+    def test_a_list_that_was_stored_without_a_basis_counts_from_its_first_units(self) -> None:
+        ann = self.user("ann")
+        self.keep_receipt(ann)
+        ann.page.settled(
+            """Object.keys(localStorage).filter((key) => key.startsWith('holdfast.draft')).forEach((key) => {
+              const content = JSON.parse(localStorage[key]);
+              delete content.fields.openedAt;
+              localStorage[key] = JSON.stringify(content);
+            })"""
+        )
+        self.command("ReceiveTransfer", transferId=self.tag, lines=self.lines(4))
+        ann.press("Resume")
+        self.preview(ann, f"received 4 of {self.sku} at")
+
     def test_only_a_booking_that_may_be_the_same_units_is_questioned(self) -> None:
         ann, mug, other = self.user("ann"), [{"sku": f"{self.tag}-MUG", "quantity": 5}], f"{self.tag}-other"
         self.stock(20)
