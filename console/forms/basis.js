@@ -52,6 +52,8 @@ const VERBS = {
   DEDUCT: "shipped",
   RETURN: "took a return of",
 };
+/** Sales are left to rowsOfOrder. */
+const LEVEL_OPS = Object.keys(VERBS).filter((op) => op !== "DEDUCT");
 const SIGNED = ["SET", "COUNT", "ADJUST"];
 
 /**
@@ -114,53 +116,47 @@ const takenBy = ({ onHandChange, damagedChange, inspectionChange }) => ({
   ANY: Math.abs(onHandChange),
 });
 
-/** Sales are left to rowsOfOrder. @param {string} op */
-const isOtherThanSale = (op) => op in VERBS && op !== "DEDUCT";
-
 /** @param {Booking} booking @param {HistoryRow} row of its stock level */
 function mayRepeat({ source, orderId, transferId }, row) {
   const haveDocuments = (orderId ?? transferId) !== undefined && row.orderId !== "" && row.op !== "COUNT";
   const isOfAnother = haveDocuments && !(row.op === "TRANSFER_IN" && row.orderId === transferId);
-  return isOtherThanSale(row.op) && !isOfAnother && takenBy(row)[source] > 0;
+  return !isOfAnother && takenBy(row)[source] > 0;
 }
 
-/** @param {object} request @param {(row: HistoryRow) => boolean} keep @returns {Promise<{rows: HistoryRow[], next: string}>} */
-const readRows = (request, keep) =>
-  readAll("ListHistory", "rows", request, Infinity, undefined, { keep, maxPages: MAX_PAGES });
-
-/** @param {Booking} booking @param {string} since */
-async function rowsOfLevel(booking, since) {
-  const request = { sku: booking.sku, warehouse: booking.warehouse, since };
-  // The sums spare reading every sale of a busy SKU.
+/** The operations that a stock level has had. This spares searching its sales for each of the others. @param {Key} key @param {string} since */
+async function opsSince({ sku, warehouse }, since) {
   /** @type {{rows: import('../messages.d.ts').StockMovements[]}} */
-  const sums = await readAll("SumHistory", "stocks", request, 1);
-  return sums.rows[0]?.kinds.some(({ op }) => isOtherThanSale(op))
-    ? readRows(request, (row) => mayRepeat(booking, row))
-    : { rows: [], next: "" };
+  const sums = await readAll("SumHistory", "stocks", { sku, warehouse, since }, 1);
+  return LEVEL_OPS.filter((op) => sums.rows[0]?.kinds.some((kind) => kind.op === op));
 }
 
-/** One list for each operation covers all stock levels, which takes fewer calls if there are many. @param {Booking[]} bookings @param {string} since */
-async function rowsOfLevels(bookings, since) {
-  const ops = Object.keys(VERBS).filter(isOtherThanSale);
-  /** @param {Booking} booking */
-  const byOperation = async (booking) => {
-    const request = { sku: booking.sku, warehouse: booking.warehouse, since, count: MAX_PAGES * MAX_PAGE_SIZE };
-    const lists = await Promise.all(ops.map((op) => readLevelHistory({ ...request, op })));
-    const rows = lists.flatMap((list) => list.rows).filter((row) => mayRepeat(booking, row));
-    rows.sort((a, b) => Number(a.logIndex) - Number(b.logIndex) || a.sub - b.sub);
-    return { rows, next: lists.some(({ isPartial }) => isPartial) ? "more" : "" };
+/** Reads by operation, so that sales do not count toward the limit. @param {Booking} booking @param {string[]} ops @param {string} since */
+async function rowsOfLevel(booking, ops, since) {
+  const request = { sku: booking.sku, warehouse: booking.warehouse, since, count: MAX_PAGES * MAX_PAGE_SIZE };
+  const lists = await Promise.all(ops.map((op) => readLevelHistory({ ...request, op })));
+  return {
+    rows: lists.flatMap(({ rows }) => rows).filter((row) => mayRepeat(booking, row)),
+    isPartial: lists.some(({ isPartial }) => isPartial),
   };
+}
+
+/** With many stock levels, the merged lists of all operations take fewer calls than their sums. @param {Booking[]} bookings @param {string} since */
+function rowsOfLevels(bookings, since) {
+  const areFew = bookings.length < LEVEL_OPS.length;
   return Promise.all(
-    bookings.map((each) => (bookings.length < ops.length ? rowsOfLevel(each, since) : byOperation(each))),
+    bookings.map(async (each) => rowsOfLevel(each, areFew ? await opsSince(each, since) : LEVEL_OPS, since)),
   );
 }
 
 /** The order's own shipments or returns of these SKUs, in any warehouse. @param {Booking[]} bookings of one order @param {string} since */
-function rowsOfOrder(bookings, since) {
+async function rowsOfOrder(bookings, since) {
   const [{ orderId, source }] = bookings;
   const skus = new Set(bookings.map(({ sku }) => sku));
   const op = source === "OUTSIDE" ? "RETURN" : "DEDUCT";
-  return readRows({ orderId, since }, (row) => row.op === op && skus.has(row.sku));
+  const reading = { keep: (/** @type {HistoryRow} */ row) => row.op === op && skus.has(row.sku), maxPages: MAX_PAGES };
+  /** @type {{rows: HistoryRow[], next: string}} */
+  const { rows, next } = await readAll("ListHistory", "rows", { orderId, since }, Infinity, undefined, reading);
+  return { rows, isPartial: next !== "" };
 }
 
 /** The bookings that these may repeat. @param {Booking[]} bookings @param {number} openedAt */
@@ -170,7 +166,7 @@ async function bookedSince(bookings, openedAt) {
   const lists = bookings[0].orderId === undefined ? [] : [await unlessDenied(rowsOfOrder(bookings, since))];
   const changed = bookings.filter((_, i) => Date.parse(levels[i]?.updatedAt ?? "") >= openedAt);
   lists.push(...(await rowsOfLevels(changed, since)));
-  return { rows: lists.flatMap((list) => list?.rows ?? []), isPartial: lists.some((list) => list?.next) };
+  return { rows: lists.flatMap((list) => list?.rows ?? []), isPartial: lists.some((list) => list?.isPartial) };
 }
 
 /** @param {AbortSignal} [signal] @returns {Promise<WaitingAdjustment[]>} */

@@ -317,6 +317,21 @@ class Documents(TeamCase):
         ann.press("Resume")
         self.preview(ann, f"received 4 of {self.sku} at")
 
+    def test_sales_do_not_hide_a_booking_from_a_kept_list(self) -> None:
+        ann = self.user("ann")
+        self.stock(30000)
+        self.keep_receipt(ann)
+        for batch in range(11):  # more rows than a form reads
+            orders = [f"{self.tag}-{batch}-{number}" for number in range(2000)]
+            self.call("Execute", commands=[{"deductNow": {"orderId": each, "lines": self.lines(1)}} for each in orders])
+        self.command("AdjustStock", sku=self.sku, change=-1, reason="LOST")
+        ann.press("Resume")
+        self.preview(ann, "7,999 8,003")
+        self.assertFalse(self.is_asked(ann))
+        self.command("ReceiveTransfer", transferId=self.tag, lines=self.lines(4))
+        self.confirm(ann)
+        ann.sees(f"received 4 of {self.sku} at", "dialog .doubts")
+
     def test_only_a_booking_that_may_be_the_same_units_is_questioned(self) -> None:
         ann, mug, other = self.user("ann"), [{"sku": f"{self.tag}-MUG", "quantity": 5}], f"{self.tag}-other"
         self.stock(20)
