@@ -11,19 +11,15 @@
 #include "base/limits.h"
 #include "pages.h"
 
-/* A page of the list costs about as much as this many single lookups. */
-constexpr size_t LISTED_IDS_PER_PAGE = 100;
-
 struct listed_ids {
-    size_t pages_left; /* if it is 0 at first, the list is not worth reading */
+    size_t pages_left; /* if it is 0 at first, the list must not be read */
     bool is_complete;
     char last_id[LIMIT_ID_BYTES + 1];
 };
 
-static inline struct listed_ids listed_ids_for(size_t count)
-{
-    return (struct listed_ids){.pages_left = count > 1 ? count / LISTED_IDS_PER_PAGE + 1 : 0};
-}
+/* Allows no page to a user with a scope. Its lists omit the ids that are in use outside the scope,
+ * which would then seem free. */
+struct listed_ids listed_ids_for(struct cli *cli, size_t count);
 
 static inline void listed_ids_add(struct listed_ids *listed, const char *id)
 {

@@ -14,7 +14,7 @@ from secured_node import SecuredNode
 
 FILE_KINDS = harness.SOURCES / "cluster/commands/import/guards/unread_columns.h"
 FEW, MANY = 3, 30
-REFUSED = 1
+REFUSED, DENIED = 1, 3
 BY_LOT = "sku,lot,expires,on_hand"
 TRANSFERS = "transfer_id,sku,from_warehouse,to_warehouse,in_transit,created_at"
 # The reports that need more than their name.
@@ -201,11 +201,13 @@ class Shop:
 
 
 class Calls(harness.TestCase):
-    def compare(self, *roles):
+    def compare(self, *roles, exempt=()):
         few, many = (Shop(self, size, roles).run() for size in (FEW, MANY))
         for name, calls in few.calls.items():
             with self.subTest(name):
-                self.assertEqual(many.calls[name], calls)
+                for method in {*calls, *many.calls[name]}:
+                    if not method.endswith(exempt):
+                        self.assertEqual(many.calls[name].get(method), calls.get(method), method)
         kinds = re.search(r"enum file_kind\b.*?\}", FILE_KINDS.read_text(), re.DOTALL)
         self.assertEqual(few.kinds, set(re.findall(r"\bFILE_[A-Z_]+", kinds[0])), "add each kind of file to Shop")
 
@@ -213,7 +215,31 @@ class Calls(harness.TestCase):
         self.compare("admin")
 
     def test_with_a_scope(self):
-        self.compare("stock:S", "sell:S")
+        """Only a lookup shows that the id of an order or a transfer is in use outside the scope."""
+        self.compare("stock:S", "sell:S", exempt=("GetOrder", "GetTransfer"))
+
+    def test_an_id_in_use_outside_the_scope_stops_the_import(self):
+        shop = Shop(self, 1, ["stock@2", "sell@2"])
+        shop.batch("stock set A 5", "stock set A 5 --warehouse 2", "order reserve x A=1", "transfer ship y A=1 --to 3")
+        holds = shop.write("order,sku,warehouse,quantity\nn,A,2,1\nx,A,2,1\n")
+        shop.step("holds, dry run", f"import {holds} --dry-run", DENIED)
+        shop.step("holds", f"import {holds}", DENIED)
+        self.assertEqual(shop.calls_of("holds", "Execute"), 0)
+        shipped = harness.instant()
+        transfers = shop.write(f"{TRANSFERS}\nc,A,0,2,1,{shipped}\ny,A,0,2,1,{shipped}\n")
+        shop.step("transfers, dry run", f"import {transfers} --dry-run", DENIED)
+        shop.step("transfers", f"import {transfers}", DENIED)
+        self.assertIn("\nc,", shop.node.run("export", "transfers"))
+
+    def test_the_rows_before_a_denied_one_are_applied(self):
+        shop = Shop(self, 1, ["read", "stock@2"])
+        shipped = harness.instant()
+        transfers = shop.write(f"{TRANSFERS}\nmine,A,0,2,1,{shipped}\nother,A,0,1,1,{shipped}\n")
+        shop.step("transfers", f"import {transfers}", DENIED)
+        self.assertIn("\nmine,", shop.node.run("export", "transfers"))
+        warehouses = shop.write("warehouse,enabled,name\n2,yes,Mine\n1,yes,Other\n")
+        self.assertNotIn("commands[", shop.step("warehouses", f"import {warehouses}", DENIED).stderr)
+        self.assertIn("Mine", shop.node.run("export", "warehouses"))
 
     def test_holds_beyond_the_listed_orders_are_found(self):
         """An import lists only the first orders of a ledger that has far more than the file."""

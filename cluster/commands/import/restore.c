@@ -198,7 +198,13 @@ static void explain_refusal(const hf_results *results, struct error *why)
     }
 }
 
-static hf_verdict execute(struct cli *cli, struct buffer *commands, struct error *why)
+static bool is_divisible_denial(const struct restoration *restoration, hf_verdict verdict)
+{
+    return restoration->is_divisible && verdict == HF_DENIED;
+}
+
+static hf_verdict execute(const struct restoration *restoration, struct cli *cli,
+                          struct buffer *commands, struct error *why)
 {
     hf_request *requests = (hf_request *)(void *)commands->data;
     size_t count = commands->len / sizeof *requests;
@@ -211,6 +217,8 @@ static hf_verdict execute(struct cli *cli, struct buffer *commands, struct error
     if (verdict == HF_INVALID_ARGUMENT) { /* the batch exceeds a size limit */
         error_set(why, "%s", results->count > 0 ? results->items[0].message : hf_last_error());
         verdict = HF_LIMIT_EXCEEDED;
+    } else if (is_divisible_denial(restoration, verdict)) {
+        verdict = HF_BATCH_REFUSED;
     } else if (verdict < 0) {
         cli_fail(cli, exit_code_of(verdict), "%s; run the same command again to resume",
                  results->count > 0 ? results->items[0].message : hf_last_error());
@@ -224,7 +232,7 @@ static hf_verdict execute(struct cli *cli, struct buffer *commands, struct error
 static hf_verdict wrap_and_execute(const struct restoration *restoration, struct cli *cli,
                                    const hf_stock_list *levels, struct error *why)
 {
-    for (size_t i = 0; restoration->refuses_retired && levels != NULL && i < levels->count; i++) {
+    for (size_t i = 0; restoration->is_divisible && levels != NULL && i < levels->count; i++) {
         if (levels->items[i].verdict == HF_OK && hf_stock_message_at(levels, i)->retired) {
             error_set(why, "the batch needs a retired stock level");
             return HF_BATCH_REFUSED;
@@ -241,7 +249,7 @@ static hf_verdict wrap_and_execute(const struct restoration *restoration, struct
     buffer_append_bytes(&wrapping.setup, buffer_bytes(&restoration->requests));
     buffer_append_bytes(&wrapping.setup, buffer_bytes(&wrapping.cleanup));
     if (verdict == HF_OK) {
-        verdict = execute(cli, &wrapping.setup, why);
+        verdict = execute(restoration, cli, &wrapping.setup, why);
     }
     buffer_free(&wrapping.setup);
     buffer_free(&wrapping.cleanup);
@@ -260,6 +268,8 @@ hf_verdict restoration_send(struct restoration *restoration, struct cli *cli, st
         count == 0 ? HF_OK : CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &levels));
     if (verdict == HF_OK) {
         verdict = wrap_and_execute(restoration, cli, levels, why);
+    } else if (is_divisible_denial(restoration, verdict)) {
+        verdict = HF_BATCH_REFUSED;
     } else {
         cli_fail_call(cli, verdict, levels->message, NULL);
     }

@@ -22,9 +22,11 @@ constexpr size_t RESTORE_BATCH_LINES = 1000;
 
 /* A batch under construction. Must be zero-initialized. */
 struct restoration {
-    /* Set it if a command may create a stock level before another needs a retired one. Reactivating
-     * that first would make the new level active. The batch is then refused without being sent. */
-    bool refuses_retired;
+    /* Set it if the caller bisects a refused batch of independent commands. The batch then counts
+     * as refused if it is denied, so that the permitted commands before that one are applied. So
+     * does one that needs a retired stock level: reactivating it first would make a stock level
+     * active that an earlier command creates. */
+    bool is_divisible;
     struct id_table keys;   /* the stock levels, in the order of `needs` */
     struct buffer needs;    /* private; what the commands need from each stock level */
     struct buffer requests; /* hf_request; the caller owns their arrays and strings */

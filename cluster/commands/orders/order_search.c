@@ -65,7 +65,7 @@ static bool list_orders(const struct order_search *search, struct listed_ids *li
             items[id_table_add(&ids, bytes_of_string(id))] = i;
         }
     }
-    *listed = listed_ids_for(ids.count);
+    *listed = listed_ids_for(search->cli, ids.count);
     bool is_read = listed->pages_left == 0 || read_pages(search, &ids, items, listed);
     id_table_free(&ids);
     free(items);

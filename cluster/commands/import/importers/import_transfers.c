@@ -75,7 +75,12 @@ struct transfer {
 struct transfers_import {
     const struct import *import;
     struct id_table ids;
-    struct buffer transfers; /* a struct transfer for each id */
+    struct buffer transfers;     /* a struct transfer for each id */
+    struct listed_ids listed[2]; /* of the open and the closed transfers */
+    /* The transfers before a denied lookup are imported, and the failure is reported afterwards. */
+    uint32_t known;
+    hf_verdict failure_verdict;
+    struct error failure;
     uint64_t rows;
     uint64_t created;
     uint64_t unchanged;
@@ -236,35 +241,51 @@ static bool list_existing(struct transfers_import *run, bool closed, struct list
     return is_read;
 }
 
-static bool get_existing(struct transfers_import *run, const char *id, bool closed)
+/* Sets the presence of a transfer that the list did not cover. Does not report a failure, but
+ * stores its message. */
+static hf_verdict get_existing(struct transfers_import *run, uint32_t number, bool closed,
+                               struct error *failure)
 {
     struct cli *cli = run->import->cli;
+    const char *id = id_table_text(&run->ids, number);
+    if (transfer_at(run, number)->presence != TRANSFER_ABSENT ||
+        listed_ids_cover(&run->listed[closed], id)) {
+        return HF_OK;
+    }
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = id, .closed = closed};
     hf_v1_get_transfer_response *reply;
     hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, nullptr, &reply));
     if (verdict < 0) {
-        cli_fail_call(cli, verdict, reply->message, nullptr);
+        error_set(failure, "%s", reply->message);
     } else if (verdict == HF_OK) {
         note_existing(run, reply->transfer, closed);
     }
     hf_free(reply);
-    return verdict >= 0;
+    return verdict;
 }
 
-/* Sets the presence of the transfers that are among the ledger's closed or open ones. Returns false
- * after reporting a failed call. */
-static bool find_existing(struct transfers_import *run, bool closed)
+/* Sets the presence of the transfers before run->known, which is all unless a lookup fails. The
+ * closed transfers are read last, so that one that closes meanwhile is not missed. Returns false
+ * after reporting a failed list. */
+static bool find_existing(struct transfers_import *run)
 {
-    struct listed_ids listed = listed_ids_for(run->ids.count);
-    bool is_read = listed.pages_left == 0 || list_existing(run, closed, &listed);
-    for (uint32_t i = 0; is_read && i < run->ids.count; i++) {
-        const char *id = id_table_text(&run->ids, i);
-        if (transfer_at(run, i)->presence == TRANSFER_ABSENT && !listed_ids_cover(&listed, id)) {
-            is_read = get_existing(run, id, closed);
+    run->listed[0] = run->listed[1] = listed_ids_for(run->import->cli, run->ids.count);
+    run->known = run->ids.count;
+    for (int closed = 0; closed < 2; closed++) {
+        if (run->listed[closed].pages_left > 0 &&
+            !list_existing(run, closed, &run->listed[closed])) {
+            return false;
+        }
+        for (uint32_t i = 0; i < run->known; i++) {
+            hf_verdict verdict = get_existing(run, i, closed, &run->failure);
+            if (verdict < 0) {
+                run->failure_verdict = verdict;
+                run->known = verdict == HF_DENIED ? i : 0;
+            }
         }
     }
-    return is_read;
+    return true;
 }
 
 /* Adds a MarkStock for one line of a transfer of damaged or inspection units.
@@ -359,7 +380,7 @@ static bool ship(struct transfers_import *run, const uint32_t *numbers, size_t c
     struct error why;
     hf_verdict verdict;
     do {
-        struct restoration restoration = {.refuses_retired = count > 1};
+        struct restoration restoration = {.is_divisible = count > 1};
         for (size_t i = 0; i < count; i++) {
             add_shipment(&restoration, id_table_text(&run->ids, numbers[i]),
                          transfer_at(run, numbers[i]));
@@ -388,7 +409,7 @@ static bool import_all(struct transfers_import *run)
     uint32_t batch[RESTORE_BATCH_ITEMS];
     size_t count = 0;
     size_t lines = 0;
-    for (uint32_t i = 0; i < run->ids.count; i++) {
+    for (uint32_t i = 0; i < run->known; i++) {
         const struct transfer *transfer = transfer_at(run, i);
         size_t line_count = transfer->lines.len / sizeof(hf_line);
         if (count == RESTORE_BATCH_ITEMS ||
@@ -415,9 +436,12 @@ static bool import_all(struct transfers_import *run)
 
 static void run_import(struct transfers_import *run)
 {
-    /* The closed transfers are read last, so that one that closes meanwhile is not missed. */
-    bool good = find_existing(run, false) && find_existing(run, true) && import_all(run);
+    bool good = find_existing(run) && import_all(run);
     progress_clear();
+    if (good && run->failure_verdict < 0) {
+        cli_fail_call(run->import->cli, run->failure_verdict, run->failure.text, nullptr);
+        good = false;
+    }
     const struct statistic statistics[] = {
         {"lines", (double)run->rows, 0},
         {"transfers", (double)run->ids.count, 0},
