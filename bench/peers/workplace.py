@@ -7,6 +7,7 @@ end, too.
 import contextlib
 import os
 import pathlib
+import resource
 import shutil
 import signal
 import socket
@@ -62,7 +63,11 @@ def family_cpu_seconds(parents: set[int]) -> float:
     while found:
         family |= found
         found = {pid for pid, fields in stats.items() if int(fields[1]) in found}
-    return sum(int(ticks) for pid in family for ticks in stats[pid][11:15]) / os.sysconf("SC_CLK_TCK")
+    seconds = sum(int(ticks) for pid in family for ticks in stats[pid][13:15]) / os.sysconf("SC_CLK_TCK")
+    for pid in family:
+        with contextlib.suppress(OSError):  # it has ended meanwhile
+            seconds += time.clock_gettime(~pid << 3 | 2)  # the id that clock_getcpuclockid(3) returns; finer than ticks
+    return seconds
 
 
 class Workplace:
@@ -115,8 +120,8 @@ class Workplace:
         return printed, self.cpu_seconds() - before
 
     def cpu_seconds(self) -> float:
-        times = os.times()
-        return times.children_user + times.children_system + family_cpu_seconds({process.pid for process, _, _ in self._servers})
+        children = resource.getrusage(resource.RUSAGE_CHILDREN)
+        return children.ru_utime + children.ru_stime + family_cpu_seconds({process.pid for process, _, _ in self._servers})
 
     def check_running(self) -> None:
         for process, _, log in self._servers:
