@@ -236,43 +236,15 @@ class Reports(ClusterCase):
         [totals] = self.rows("value", *options, "--totals")
         return [totals[name] for name in ("on_hand", "in_transit", "transit_incomplete")]
 
-    def test_a_value_survives_a_reused_id_if_the_history_shows_the_destination(self):
-        cases = (
-            ("weekly", ["receive weekly"], True),
-            ("short", ["receive short short=6", "cancel short --lost"], True),
-            ("turned", ["receive turned turned=6", "cancel turned"], True),
-            ("split", ["receive split split=6", "receive split --to 3"], False),
-            ("recalled", ["cancel recalled"], False),
-            ("sunk", ["cancel sunk --lost"], False),
-        )
-        for sku, endings, is_known in cases:
-            with self.subTest(sku):
-                ship = f"transfer ship {sku} {sku}=10 --yes"
-                self.batch(f"stock set {sku} 100 --as-of 4d", f"{ship} --to 2 --occurred-at 3d")
-                self.batch(*(f"transfer {ending}" for ending in endings))
+    def test_a_value_is_incomplete_once_a_reused_id_replaces_its_transfer(self):
+        for sku, ending in (("weekly", "receive"), ("recalled", "cancel"), ("sunk", "cancel --lost")):
+            with self.subTest(ending):
+                ship = f"transfer ship {sku} {sku}=10 --to 2 --yes"
+                self.batch(f"stock set {sku} 100 --as-of 4d", f"{ship} --occurred-at 3d", f"transfer {ending} {sku}")
                 self.assertEqual(self.closed_value(sku, "2d"), [90, 10, 0])
-                self.batch(*(f"{ship} --to 3", f"transfer receive {sku}") * 2)
-                self.assertEqual(self.closed_value(sku, "2d"), [90, 10, 0] if is_known else [90, 0, 1])
-                rows = self.values(*self.costs(sku), "--by", "occurred", "--at", "2d")
-                self.assertEqual(rows, [(1, 90, 0), (2, 0, 10)][: 1 + is_known])
+                self.batch(ship, f"transfer receive {sku}")
+                self.assertEqual(self.closed_value(sku, "2d"), [90, 0, 1])
                 self.assertEqual(self.closed_value(sku, "84h"), [100, 0, 0])
-
-    def test_a_replaced_transfer_is_found_before_the_time_of_the_value(self):
-        ship = "transfer ship van van-a=10 van-b=3 --yes"
-        self.batch("stock set van-a 100", "stock set van-b 100", f"{ship} --to 3", "transfer receive van")
-        self.batch(f"{ship} --to 2", "transfer receive van van-a=4")
-        last = self.json_lines("stock", "history", "van-a", "--warehouse", "2")[-1]["time"]
-        at = (datetime.datetime.fromisoformat(last) + datetime.timedelta(milliseconds=1)).isoformat()
-        wait_until(lambda: datetime.datetime.now(datetime.UTC).isoformat() > at, "the clock stands still")
-        costs = WORK.new("costs") / "costs.csv"
-        costs.write_text("sku,unit_cost\nvan-a,1\nvan-b,1\n")
-        value = "value", "--costs", costs, "--sku-prefix", "van-", "--at", at
-        filed = self.rows(*value)
-        self.assertEqual(
-            [(row["warehouse"], row["in_transit"]) for row in filed if row["in_transit"]], [(2, 6), (2, 3)]
-        )
-        self.batch("transfer cancel van", f"{ship} --to 3", "transfer receive van")
-        self.assertEqual(self.rows(*value), filed)
 
     def test_transfers_that_were_not_in_transit_leave_a_value_complete(self):
         self.batch(

@@ -6,7 +6,6 @@
 #include "cli/pages.h"
 #include "cli/setting_value.h"
 #include "files/stock_keys.h"
-#include "replaced_transfers.h"
 #include "transit_history.h"
 
 constexpr int64_t RECENT_MS = 600000;
@@ -42,9 +41,9 @@ static void check_call(struct transit_search *search, hf_verdict verdict, const 
 }
 
 /* Adds units in transit to the sum of a destination stock level. The sum saturates. */
-static void add_units(void *context, const char *sku, uint32_t warehouse, int64_t units)
+static void add_units(struct transit_search *search, const char *sku, uint32_t warehouse,
+                      int64_t units)
 {
-    struct transit_search *search = context;
     struct in_transit *transit = search->transit;
     uint32_t count = transit->levels.count;
     uint32_t level = stock_keys_add(&transit->levels, bytes_of_string(sku), warehouse);
@@ -114,40 +113,35 @@ static bool lacks_arrivals(const struct transit_search *search)
     return false;
 }
 
-static int64_t read_order_retention_ms(struct transit_search *search)
+/* A transfer is purged order_retention after it closes. */
+static bool precedes_retention(struct transit_search *search)
 {
     struct cli *cli = search->cli;
     hf_settings *settings;
     hf_verdict verdict =
         CLI_CALL(cli, hf_get_settings(cli->client, &cli->reading.options, &settings));
     check_call(search, verdict, settings->message);
-    int64_t retention_ms = verdict == HF_OK ? setting_value(settings, "order_retention") : 0;
+    bool precedes =
+        verdict == HF_OK &&
+        search->filter->at_ms + setting_value(settings, "order_retention") < clock_wall_ms();
     hf_free(settings);
-    return retention_ms;
+    return precedes;
 }
 
-/* Adds the transfers that only the history still has, and finds out whether any are missing. A
- * record is purged order_retention after its transfer closes. To limit the cost, neither the time
- * nor a shipment before it is searched further back than that. */
-static void add_replaced_transfers(struct transit_search *search)
+/* The units in transit are complete only if the transfers' records and the history's rows explain
+ * each other. The history is searched no further back than order_retention, to limit the cost. */
+static void check_completeness(struct transit_search *search)
 {
     struct in_transit *transit = search->transit;
     enum warehouses warehouses = count_warehouses(search);
     if (warehouses == ONE_WAREHOUSE) {
         return;
     }
-    int64_t at_ms = search->filter->at_ms;
-    int64_t retention_ms = read_order_retention_ms(search);
-    transit->is_incomplete = (warehouses == UNKNOWN_WAREHOUSES && lacks_arrivals(search)) ||
-                             at_ms + retention_ms < clock_wall_ms();
+    transit->is_incomplete =
+        (warehouses == UNKNOWN_WAREHOUSES && lacks_arrivals(search)) || precedes_retention(search);
     if (!transit->is_incomplete && can_continue(search)) {
-        const struct replaced_search replaced = {
-            .log_index = search->log_index,
-            .earliest_ms = at_ms > retention_ms ? at_ms - retention_ms : 0,
-            .add = add_units,
-            .context = search};
-        hf_verdict verdict =
-            replaced_transfers_read(&search->history, &replaced, &transit->is_incomplete);
+        hf_verdict verdict = transit_history_find_missing(&search->history, search->log_index,
+                                                          &transit->is_incomplete);
         check_call(search, verdict, search->history.message);
     }
 }
@@ -259,7 +253,7 @@ bool in_transit_read(struct in_transit *transit, struct cli *cli,
         add_past_units(&search);
     }
     if (can_continue(&search) && filter->at_ms != 0) {
-        add_replaced_transfers(&search);
+        check_completeness(&search);
     }
     transit_history_free(&search.history);
     id_table_free(&search.open_ids);

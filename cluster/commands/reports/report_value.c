@@ -315,8 +315,8 @@ static void print_remarks(const struct valuation *sum)
         report_remark(
             sum->output,
             "incomplete: units that were in transit then may be wrong, because a transfer "
-            "has been purged (see order_retention), its id was reused and its destination is "
-            "unknown, or it was received in a warehouse that you may not read");
+            "has been purged (see order_retention), its id was reused, or it was "
+            "received in a warehouse that you may not read");
     }
     if (sum->has_negative_transit) {
         report_remark(sum->output,

@@ -65,12 +65,12 @@ void transit_history_add(struct transit_history *history, const hf_v1_transfer_o
 
 /* ---- one row ---- */
 
-bool transit_row_is_of_transfer(const hf_v1_history_row *row)
+static bool is_of_transfer(const hf_v1_history_row *row)
 {
     return row->op == HF_OP_TRANSFER_OUT || row->op == HF_OP_TRANSFER_IN || row->op == HF_OP_LOST;
 }
 
-int64_t transit_row_date(const struct transit_history *history, const hf_v1_history_row *row)
+static int64_t date_of(const struct transit_history *history, const hf_v1_history_row *row)
 {
     if (!history->by_occurred || row->occurred_at_ms == 0) {
         return row->time_ms;
@@ -84,7 +84,7 @@ int64_t transit_row_date(const struct transit_history *history, const hf_v1_hist
 static void add_row(const struct transit_history *history, struct transit_line *line,
                     const hf_v1_history_row *row)
 {
-    bool is_past = transit_row_date(history, row) <= history->at_ms;
+    bool is_past = date_of(history, row) <= history->at_ms;
     if (strcmp(row->order_id, line->transfer_id) != 0 || row->time_ms < line->since_ms ||
         (line->until_ms != 0 && row->time_ms >= line->until_ms)) {
         return;
@@ -116,7 +116,7 @@ static void scan_row(struct line_scan *scan, const hf_v1_history_row *row)
         int order = strcmp(scan->lines[i]->sku, row->sku);
         if (order < 0) {
             scan->done++;
-        } else if (order == 0 && transit_row_is_of_transfer(row)) {
+        } else if (order == 0 && is_of_transfer(row)) {
             add_row(scan->history, scan->lines[i], row);
         } else {
             return;
@@ -344,7 +344,7 @@ hf_verdict transit_history_read(struct transit_history *history)
     return verdict;
 }
 
-/* ---- which transfers have a record ---- */
+/* ---- transfers without a record ---- */
 
 /* The oldest transfer with an id that has a record. All later ones with that id have one too. */
 struct kept_transfer {
@@ -367,9 +367,9 @@ void transit_history_note_record(struct transit_history *history,
     }
 }
 
-/* In the millisecond of a shipment, the rows before it belong to the previous transfer with that
- * id. */
-bool transit_history_has_record(struct transit_history *history, const hf_v1_history_row *row)
+/* The rows must come in log order: in the millisecond of a shipment, those before it belong to the
+ * previous transfer with that id. */
+static bool has_record(struct transit_history *history, const hf_v1_history_row *row)
 {
     struct kept_transfer *kept = (void *)history->kept.data;
     uint32_t number;
@@ -381,6 +381,71 @@ bool transit_history_has_record(struct transit_history *history, const hf_v1_his
     kept[number].has_begun |=
         row->time_ms > kept[number].created_ms || row->op == HF_OP_TRANSFER_OUT;
     return kept[number].has_begun;
+}
+
+/* For each SKU, the units that left transit after at_ms, less those that entered it. A transfer
+ * without a record is closed, so these are the units that it had in transit at at_ms. */
+struct balances {
+    struct id_table skus;
+    struct buffer units; /* an int64_t for each SKU */
+};
+
+static void add_unexplained_row(struct transit_history *history, struct balances *balances,
+                                const hf_v1_history_row *row)
+{
+    const struct bytes sku = bytes_of_string(row->sku);
+    bool is_immediate = row->other_warehouse != 0;
+    if (!is_of_transfer(row) || is_immediate || row->from_outside || has_record(history, row) ||
+        date_of(history, row) <= history->at_ms ||
+        !bytes_begin_with(sku, bytes_of_string(history->sku_prefix))) {
+        return;
+    }
+    int64_t units = row->op == HF_OP_LOST ? row->requested : row->on_hand_change;
+    uint32_t count = balances->skus.count;
+    uint32_t number = id_table_add(&balances->skus, sku);
+    if (number == count) {
+        buffer_append(&balances->units, &units, sizeof units);
+    } else {
+        int64_t *sums = (void *)balances->units.data;
+        sums[number] += units;
+    }
+}
+
+hf_verdict transit_history_find_missing(struct transit_history *history, uint64_t log_index,
+                                        bool *is_missing)
+{
+    struct cli *cli = history->cli;
+    hf_v1_list_history_request query = {.size = sizeof query,
+                                        .page_size = LIMIT_PAGE_ROWS,
+                                        .all_skus = true,
+                                        .since_ms = history->at_ms + 1};
+    struct balances balances = {};
+    hf_verdict verdict = HF_OK;
+    for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
+        hf_v1_list_history_response *page;
+        query.page_token = pages.token;
+        verdict =
+            CLI_CALL(cli, hf_v1_list_history(cli->client, &query, &cli->reading.options, &page));
+        if (!pages_accept(&pages, verdict, page)) {
+            history->message = memory_strdup(page->message);
+            continue;
+        }
+        for (size_t i = 0; i < page->count; i++) {
+            if (page->items[i]->log_index <= log_index) {
+                add_unexplained_row(history, &balances, page->items[i]);
+            } else {
+                pages.more = false;
+            }
+        }
+    }
+    const int64_t *sums = (const void *)balances.units.data;
+    *is_missing = false;
+    for (size_t i = 0; i < balances.units.len / sizeof *sums; i++) {
+        *is_missing |= sums[i] != 0;
+    }
+    id_table_free(&balances.skus);
+    buffer_free(&balances.units);
+    return verdict;
 }
 
 void transit_history_free(struct transit_history *history)

@@ -5,6 +5,9 @@
  * Normally the movements up to that time are added up. If some of them may have been purged, the
  * later arrivals are added to the record's state instead. Units can be received in any warehouse,
  * so a SKU's rows are read in all of them.
+ *
+ * A closed transfer's record is purged, or replaced when its id is reused. Its rows remain, but do
+ * not name its destination, so they only show that units in transit are missing.
  */
 #ifndef CLUSTER_TRANSIT_HISTORY_H
 #define CLUSTER_TRANSIT_HISTORY_H
@@ -57,11 +60,10 @@ void transit_history_add(struct transit_history *history, const hf_v1_transfer_o
 /* Sets `units` of all lines. Returns HF_OK, or the verdict of a failed call, which the caller
  * must report. */
 hf_verdict transit_history_read(struct transit_history *history);
-/* Returns whether the row's transfer was noted. The rows must come in log order. */
-bool transit_history_has_record(struct transit_history *history, const hf_v1_history_row *row);
-bool transit_row_is_of_transfer(const hf_v1_history_row *row);
-/* Returns the time of the row that is compared with at_ms. */
-int64_t transit_row_date(const struct transit_history *history, const hf_v1_history_row *row);
+/* Sets *is_missing if a transfer without a record had units in transit at at_ms. The records must
+ * have been read at log_index or later. Returns a verdict like transit_history_read. */
+[[nodiscard]] hf_verdict transit_history_find_missing(struct transit_history *history,
+                                                      uint64_t log_index, bool *is_missing);
 struct transit_line *transit_history_lines(const struct transit_history *history, size_t *count);
 void transit_history_free(struct transit_history *history);
 
