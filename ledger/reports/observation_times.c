@@ -14,6 +14,8 @@
 void observation_times_free(struct observation_times *times)
 {
     free(times->items);
+    free(times->replaced);
+    free(times->withdrawn_ms);
     free(times->lots);
 }
 
@@ -30,6 +32,23 @@ uint32_t observation_times_find(const struct observation_times *times, int64_t t
         }
     }
     return low;
+}
+
+/* Returns the observation at exactly time_ms, or NULL if there is none. */
+static struct past_observation *entry_at(const struct observation_times *times, int64_t time_ms)
+{
+    uint32_t at = observation_times_find(times, time_ms);
+    return at < times->count && times->items[at].time_ms == time_ms ? &times->items[at] : nullptr;
+}
+
+static bool is_withdrawn(const struct observation_times *times, int64_t time_ms)
+{
+    for (uint32_t i = times->withdrawn_count; i-- > 0;) {
+        if (times->withdrawn_ms[i] == time_ms) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void insert_at(struct observation_times *times, uint32_t at, int64_t time_ms,
@@ -53,8 +72,9 @@ bool observation_times_insert(struct observation_times *times, int64_t time_ms,
                               enum movement_cause cause)
 {
     uint32_t at = observation_times_find(times, time_ms);
-    if ((at == 0 && times->has_opening) || time_ms == times->withdrawn_ms ||
-        (at < times->count && times->items[at].time_ms == time_ms)) {
+    if ((at == 0 && times->has_opening) ||
+        (at < times->count && times->items[at].time_ms == time_ms) ||
+        is_withdrawn(times, time_ms)) {
         return false;
     }
     insert_at(times, at, time_ms, cause);
@@ -79,12 +99,28 @@ void observation_times_insert_named(struct observation_times *times,
     }
 }
 
-void observation_times_add_units(struct observation_times *times, int64_t time_ms, int64_t units)
+void observation_times_add_row(struct observation_times *times, const struct history_record *row,
+                               int64_t time_ms, enum movement_cause cause, int64_t units)
 {
-    uint32_t at = observation_times_find(times, time_ms);
-    if (at < times->count && times->items[at].time_ms == time_ms) {
-        report_add(&times->items[at].units, units);
+    observation_times_add(times, time_ms, cause);
+    struct past_observation *entry = entry_at(times, time_ms);
+    if (entry == nullptr) {
+        return;
     }
+    /* Only this row shows a previous observation that changed nothing. */
+    bool repeats_time =
+        row->details.last_count_ms != 0 && row->details.previous_basis_ms == time_ms;
+    if (repeats_time || entry->booked_ms != 0) {
+        struct replaced_observation replaced = {*entry, units};
+        if (repeats_time) {
+            replaced.entry.has_terms = true;
+            replaced.entry.terms = row->details.basis_terms;
+        }
+        times->replaced = array_grow(times->replaced, &times->replaced_capacity,
+                                     times->replaced_count + 1, sizeof *times->replaced);
+        times->replaced[times->replaced_count++] = replaced;
+    }
+    report_add(&entry->units, units);
 }
 
 /* ---- lots ---- */
@@ -137,11 +173,10 @@ static void forget_lots(struct observation_times *times, int64_t first_ms, int64
 static struct past_observation *set_terms(struct observation_times *times, int64_t time_ms,
                                           struct net_terms terms)
 {
-    uint32_t at = observation_times_find(times, time_ms);
-    if (at == times->count || times->items[at].time_ms != time_ms) {
+    struct past_observation *observation = entry_at(times, time_ms);
+    if (observation == nullptr) {
         return nullptr;
     }
-    struct past_observation *observation = &times->items[at];
     terms.guesses |= observation->terms.guesses & NET_GUESSED_OVERLAP;
     observation->has_terms = true;
     observation->terms = terms;
@@ -180,23 +215,102 @@ void observation_times_note_terms(struct observation_times *times, const struct 
 
 /* ---- undos ---- */
 
+/* Returns the last of the first `count` replaced observations that has this time, or NULL. */
+static struct replaced_observation *find_replaced(const struct observation_times *times,
+                                                  uint32_t count, int64_t time_ms)
+{
+    while (count-- > 0) {
+        if (times->replaced[count].entry.time_ms == time_ms) {
+            return &times->replaced[count];
+        }
+    }
+    return nullptr;
+}
+
+static void remove_replaced(struct observation_times *times, struct replaced_observation *replaced)
+{
+    const struct replaced_observation *last = &times->replaced[--times->replaced_count];
+    memmove(replaced, replaced + 1, (size_t)(last - replaced) * sizeof *replaced);
+}
+
+/* Forgets the replaced observations of an import. Their corrections pass to their successors. */
+static void forget_replaced(struct observation_times *times, int64_t import)
+{
+    for (uint32_t i = times->replaced_count; i-- > 0;) {
+        struct replaced_observation *undone = &times->replaced[i];
+        if (undone->entry.import == import) {
+            struct replaced_observation *earlier = find_replaced(times, i, undone->entry.time_ms);
+            if (earlier != nullptr) {
+                report_add(&earlier->difference, undone->difference);
+            }
+            remove_replaced(times, undone);
+        }
+    }
+}
+
+/* Gives the entry back to the observation that it replaced, if there is one, but leaves its units.
+ * Sets *difference to the correction of the observation that had the entry. */
+static bool restore_replaced(struct observation_times *times, struct past_observation *entry,
+                             int64_t *difference)
+{
+    struct replaced_observation *replaced =
+        find_replaced(times, times->replaced_count, entry->time_ms);
+    if (replaced == nullptr) {
+        return false;
+    }
+    replaced->entry.units = entry->units;
+    *entry = replaced->entry;
+    *difference = replaced->difference;
+    remove_replaced(times, replaced);
+    return true;
+}
+
+/* Forgets the replaced and withdrawn observations that an undo back to basis_ms leaves behind. */
+static void forget_after(struct observation_times *times, int64_t basis_ms)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < times->replaced_count; i++) {
+        if (times->replaced[i].entry.time_ms <= basis_ms) {
+            times->replaced[kept++] = times->replaced[i];
+        }
+    }
+    times->replaced_count = kept;
+    kept = 0;
+    for (uint32_t i = 0; i < times->withdrawn_count; i++) {
+        if (times->withdrawn_ms[i] < basis_ms) {
+            times->withdrawn_ms[kept++] = times->withdrawn_ms[i];
+        }
+    }
+    times->withdrawn_count = kept;
+}
+
 bool observation_times_take_superseded(struct observation_times *times,
                                        const struct history_record *undo,
                                        struct superseded_observation *taken)
 {
     int64_t tag = import_tag(undo->import_id);
     uint32_t at = observation_times_find(times, undo->report_ms);
+    int64_t difference;
+    forget_replaced(times, tag);
     while (at + 1 < times->count && times->items[at].import != tag) {
         at++;
     }
     if (at + 1 >= times->count) {
         return false;
     }
+    if (restore_replaced(times, &times->items[at], &difference)) {
+        report_add(&times->items[at].units, -difference);
+        *taken =
+            (struct superseded_observation){times->items[at].time_ms, difference, false, at + 1};
+        return true;
+    }
     *taken = (struct superseded_observation){times->items[at].time_ms, times->items[at].units,
                                              at == 0 && times->has_opening, at};
     memmove(&times->items[at], &times->items[at + 1], (--times->count - at) * sizeof *times->items);
     times->has_opening = times->has_opening && !taken->is_opening;
-    times->withdrawn_ms = taken->time_ms;
+    times->withdrawn_ms = array_grow(times->withdrawn_ms, &times->withdrawn_capacity,
+                                     times->withdrawn_count + 1, sizeof *times->withdrawn_ms);
+    times->withdrawn_ms[times->withdrawn_count++] = taken->time_ms;
     forget_lots(times, taken->time_ms, taken->time_ms);
     return true;
 }
@@ -218,10 +332,19 @@ bool observation_times_withdraw(struct observation_times *times, const struct hi
     assert(undo->op == HISTORY_CORRECTION && undo->report_ms != 0);
     times->count = observation_times_find(times, undo->details.previous_basis_ms + 1);
     forget_lots(times, undo->details.previous_basis_ms + 1, INT64_MAX);
-    times->withdrawn_ms = 0;
+    forget_after(times, undo->details.previous_basis_ms);
     bool withdraws_opening = times->has_opening && times->count == 0;
     times->has_opening = times->has_opening && !withdraws_opening;
     /* The restored observation may have the same time, and then shares its entry. */
-    observation_times_add_units(times, undo->report_ms, units);
+    struct past_observation *shared = entry_at(times, undo->report_ms);
+    if (shared != nullptr) {
+        int64_t tag = import_tag(undo->import_id);
+        int64_t difference;
+        report_add(&shared->units, units);
+        forget_replaced(times, tag);
+        if (shared->import == tag) {
+            restore_replaced(times, shared, &difference); /* `units` has reversed the difference */
+        }
+    }
     return withdraws_opening;
 }

@@ -15,6 +15,12 @@ struct past_observation {
     struct net_terms terms;
 };
 
+/* An observation whose entry a later one with the same time has taken over. */
+struct replaced_observation {
+    struct past_observation entry; /* as it was then */
+    int64_t difference;            /* the correction of the later one */
+};
+
 /* A movement changed a lot's deficit or, if that is 0, an observation reported its quantity. */
 struct lot_event {
     int64_t lot; /* its lot_fact_tag */
@@ -27,9 +33,14 @@ struct observation_times {
     struct past_observation *items; /* ascending */
     uint32_t count;
     uint32_t capacity;
-    bool has_opening;     /* the first one created the stock level */
-    int64_t assumed_ms;   /* the latest terms.assumed_ms so far */
-    int64_t withdrawn_ms; /* of the last superseded observation that was undone */
+    bool has_opening;                      /* the first one created the stock level */
+    int64_t assumed_ms;                    /* the latest terms.assumed_ms so far */
+    struct replaced_observation *replaced; /* in log order */
+    uint32_t replaced_count;
+    uint32_t replaced_capacity;
+    int64_t *withdrawn_ms; /* of undone, superseded observations, which later rows can still name */
+    uint32_t withdrawn_count;
+    uint32_t withdrawn_capacity;
     struct lot_event *lots;
     uint32_t lot_count;
     uint32_t lot_capacity;
@@ -39,6 +50,10 @@ static inline void observation_times_clear(struct observation_times *times)
 {
     *times = (struct observation_times){.items = times->items,
                                         .capacity = times->capacity,
+                                        .replaced = times->replaced,
+                                        .replaced_capacity = times->replaced_capacity,
+                                        .withdrawn_ms = times->withdrawn_ms,
+                                        .withdrawn_capacity = times->withdrawn_capacity,
                                         .lots = times->lots,
                                         .lot_capacity = times->lot_capacity};
 }
@@ -64,8 +79,10 @@ bool observation_times_insert(struct observation_times *times, int64_t time_ms,
 void observation_times_insert_named(struct observation_times *times,
                                     struct observation_times *rowless,
                                     const struct signed_details *details, int64_t until_ms);
-/* Adds units to the observation at exactly time_ms, if there is one. */
-void observation_times_add_units(struct observation_times *times, int64_t time_ms, int64_t units);
+/* Adds the row's observation with its correction. Observations with the same time share an entry.
+ */
+void observation_times_add_row(struct observation_times *times, const struct history_record *row,
+                               int64_t time_ms, enum movement_cause cause, int64_t units);
 /* Notes the terms and lots that the row shows, for those of its observations that are in the list.
  */
 void observation_times_note_terms(struct observation_times *times,

@@ -155,8 +155,7 @@ static int64_t add_observation(struct occurrence *occurrence, const struct histo
         take_over_later(occurrence, time_ms, change);
     }
     observation_times_insert_named(observations, nullptr, &row->details, time_ms);
-    observation_times_add(observations, time_ms, CAUSE_offsets);
-    observation_times_add_units(observations, time_ms, change->on_hand);
+    observation_times_add_row(observations, row, time_ms, CAUSE_offsets, change->on_hand);
     observation_times_note_terms(observations, row);
     /* The observation that created the stock level gives its opening balance. */
     if (!occurrence->has_rows && row->time_ms == occurrence->stock->created_ms) {

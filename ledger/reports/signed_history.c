@@ -558,8 +558,7 @@ static void post_observation(struct signed_history *history, const struct histor
         add_previous_observations(history, row, time);
     }
     if (row->op != HISTORY_CORRECTION) {
-        observation_times_add(observations, time.occurred_ms, cause_of(row));
-        observation_times_add_units(observations, time.occurred_ms, units);
+        observation_times_add_row(observations, row, time.occurred_ms, cause_of(row), units);
     }
     observation_times_note_terms(observations, row);
     if (is_opening) {

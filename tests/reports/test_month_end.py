@@ -97,6 +97,54 @@ class Figures(Case):
             self.book(130)
             self.assertEqual(self.quantities(30, 40, 110), [10 * len(first)] * 3)
 
+    def test_an_undo_keeps_other_observations_with_the_same_time(self):
+        figures = {"right": 9, "wrong": 1000, "worse": 500}
+        for undone, counted_after in itertools.product(itertools.permutations(figures), range(3)):
+            self.open()
+            self.book(1, "set A 50")
+            self.book(31, *(f"set A {units} as-of=-2d import={name}" for name, units in figures.items()))
+            self.book(31.5, "sell o A=2 occurred=-4d")
+            for step, name in enumerate(undone):
+                if step == counted_after:
+                    self.book(32 + step, *count("c", 7))
+                self.book(32.5 + step, f"undo {name}")
+                kept = [48, *(units for other, units in figures.items() if other not in undone[: step + 1])]
+                self.assertEqual(self.quantities(29, 30), [48, kept[-1]], (undone, counted_after, step))
+            self.assertEqual(self.closings(**CLOSED), "48 7 7", (undone, counted_after))
+
+    def test_an_undo_keeps_a_set_or_unchanged_feed_with_the_same_time(self):
+        for kept in ("set A 9 as-of=-2d", "set A 50 as-of=-2d import=unchanged"):
+            self.open()
+            self.book(1, "set A 50")
+            self.book(31, kept, "set A 1000 as-of=-2d import=wrong")
+            self.book(32, *count("c", 9))
+            self.book(33, "undo wrong", "sell o A=2 occurred=-6d")
+            self.assertEqual(self.quantities(29, 30, 33), [48, int(kept.split()[2]), 9], kept)
+
+    def test_an_undone_observation_does_not_return_after_another_undo(self):
+        third = "set A 7 as-of=-1h import=third"
+        for later in (
+            [third, "undo third"],
+            [third, "set A 7 as-of=-30m import=fourth", "undo third", "undo fourth"],
+        ):
+            self.open()
+            self.book(1, "set A 10")
+            self.book(29, "set A 1000 as-of=-1h import=first")
+            self.book(31, "set A 1000 as-of=-1h import=second")
+            self.book(32, "undo first")
+            self.book(33, *later)
+            self.book(34, "sell o A=2 occurred=-7d")
+            self.assertEqual(self.quantities(30, 32), [8, 1000], later)
+
+    def test_a_replaced_feed_that_changed_nothing_keeps_its_offsets_when_undone(self):
+        """A documented limit: no row names the import of such a feed."""
+        self.book(1, "set A 10")
+        self.book(29, "set A 10 as-of=-1h import=stale")
+        self.book(30, "sell o A=2 occurred=-2d")
+        self.book(32, *count("c", 8))
+        self.book(33, "undo stale")
+        self.assertEqual(self.closings(**CLOSED), "10 8 8")
+
     def test_an_undone_first_import_leaves_no_opening(self):
         self.book(31, "set A 1000 as-of=-1h import=wrong", "adjust A +2 occurred=-9d")
         self.book(33, "undo wrong")
