@@ -4,16 +4,14 @@ import { CallError } from "./calls.js";
 import { groupBy } from "./imports/groups.js";
 import { chunks, readAll } from "./paging.js";
 import { mayRead } from "./scope.js";
+import { keyText } from "./tasks/levels.js";
 
 /** @typedef {import('./messages.d.ts').HistoryRow} HistoryRow */
 /** @typedef {{sku: string, warehouse: number}} Key */
 
-/** @param {Key} key */
-export const levelId = ({ sku, warehouse }) => `${warehouse} ${sku}`;
-
 /** The `keys` of a request, each once. @param {Key[]} levels */
 export const keysOf = (levels) => [
-  ...new Map(levels.map(({ sku, warehouse }) => [levelId({ sku, warehouse }), { sku, warehouse }])).values(),
+  ...new Map(levels.map(({ sku, warehouse }) => [keyText({ sku, warehouse }), { sku, warehouse }])).values(),
 ];
 
 /**
@@ -113,13 +111,13 @@ async function historyOfMany(requests, signal) {
   for (let rest = requests; rest.length > 0; rest = rest.filter((request) => !results.has(request))) {
     /** @type {{rows: HistoryRow[], next: string}} */
     const { rows, next } = await readAll("ListHistory", "rows", unionOf(rest), rest[0].count, signal);
-    const byLevel = groupBy(rows, levelId);
-    const unfinished = next !== "" && levelId(rows[rows.length - 1]);
+    const byLevel = groupBy(rows, keyText);
+    const unfinished = next !== "" && keyText(rows[rows.length - 1]);
     for (const request of rest) {
-      if (levelId(request) === unfinished) {
+      if (keyText(request) === unfinished) {
         results.set(request, await historyOfOne(request, signal));
-      } else if (next === "" || byLevel.has(levelId(request))) {
-        results.set(request, partFor(request, byLevel.get(levelId(request)) ?? []));
+      } else if (next === "" || byLevel.has(keyText(request))) {
+        results.set(request, partFor(request, byLevel.get(keyText(request)) ?? []));
       }
     }
   }

@@ -6,6 +6,8 @@ import { CallError, read, unlessUnsupported } from "./calls.js";
 import { number } from "./words.js";
 
 export const MAX_PAGE_SIZE = 1000;
+/** The ledger's limit on pending adjustments. */
+export const MAX_PENDING = 1000;
 
 /**
  * @typedef {object} Reading

@@ -7,7 +7,7 @@ import { readLevelHistory } from "../batches.js";
 import { unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { ledgerNow } from "../live.js";
-import { MAX_PAGE_SIZE, readAll } from "../paging.js";
+import { MAX_PAGE_SIZE, MAX_PENDING, readAll } from "../paging.js";
 import { firstTimeOf } from "../scanning/draft.js";
 import { mayRead } from "../scope.js";
 import { keyText, levelsNow } from "../tasks/levels.js";
@@ -35,8 +35,6 @@ import { textOf } from "./fields.js";
 const FIELD = "openedAt";
 const MAX_NAMED = 5;
 const MAX_PAGES = 20;
-/** The ledger keeps no more. */
-const MAX_PENDING = 1000;
 /** These requests move no units. */
 const LOT_RULES = ["put_lot", "unblock_lot", "set_policy"];
 

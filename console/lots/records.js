@@ -1,12 +1,13 @@
 // What the pages and tasks for lots share: dates, reads and labels.
 import { href } from "../address.js";
-import { batched, keysOf, levelId } from "../batches.js";
+import { batched, keysOf } from "../batches.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import { Slip } from "../forms/fields.js";
 import { groupBy } from "../imports/groups.js";
 import { ledgerNow } from "../live.js";
 import { readWhole } from "../paging.js";
+import { keyText } from "../tasks/levels.js";
 import { mayRead } from "../scope.js";
 import { name, nameText } from "../words.js";
 
@@ -62,7 +63,7 @@ async function listLotStock(request, count, signal) {
   /** @type {Map<string, number>} */
   const indexes = new Map();
   /** @param {import('../messages.d.ts').ListLotStockResponse} page */
-  const onPage = ({ rows, logIndex }) => rows.forEach((row) => indexes.set(levelId(row), Number(logIndex)));
+  const onPage = ({ rows, logIndex }) => rows.forEach((row) => indexes.set(keyText(row), Number(logIndex)));
   /** @type {LotStock[]} */
   const rows = await readWhole("ListLotStock", "rows", request, count, signal, { onPage });
   return { rows, indexes };
@@ -77,10 +78,10 @@ export const readLevelLots = batched(
   async (filters, signal) => {
     const levels = filters.map(({ sku, warehouse = 0 }) => ({ sku, warehouse }));
     const { rows, indexes } = await listLotStock({ keys: keysOf(levels) }, levels.length * MAX_LOT_ROWS, signal);
-    const byLevel = groupBy(rows, levelId);
+    const byLevel = groupBy(rows, keyText);
     return filters.map(({ lot }, i) => ({
-      rows: (byLevel.get(levelId(levels[i])) ?? []).filter((row) => !lot || row.lot === lot),
-      logIndex: indexes.get(levelId(levels[i])),
+      rows: (byLevel.get(keyText(levels[i])) ?? []).filter((row) => !lot || row.lot === lot),
+      logIndex: indexes.get(keyText(levels[i])),
     }));
   },
   ({ sku, warehouse = 0 }) => warehouse !== 0 && mayRead(sku, warehouse) && "",

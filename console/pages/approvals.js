@@ -3,7 +3,7 @@ import { itemColumn, warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
 import { filterForm, warehouseChoice } from '../filter.js';
 import { heading, panel, primaryAction } from '../page.js';
-import { readAll } from '../paging.js';
+import { MAX_PENDING, readAll } from '../paging.js';
 import { mayStockSome } from '../scope.js';
 import { Selection } from '../selection.js';
 import { currentStore } from '../store.js';
@@ -40,9 +40,6 @@ const columns = [
       ),
   },
 ];
-
-/** The ledger keeps no more. */
-export const MAX_PENDING = 1000;
 
 /** @param {WaitingAdjustment} row */
 const keyOf = (row) => String(row.adjustment);

@@ -1,12 +1,12 @@
 // The units in transit between warehouses, now or at a past time, by their destination. Suppliers' deliveries are left
 // out. cluster/commands/reports/in_transit.h and transit_history.h describe the rules.
-import { levelId } from "../batches.js";
 import { read } from "../calls.js";
 import { Slip } from "../forms/fields.js";
 import { groupBy } from "../imports/groups.js";
 import { ledgerNow } from "../live.js";
 import { readAll } from "../paging.js";
 import { mayRead } from "../scope.js";
+import { keyText } from "../tasks/levels.js";
 import { number } from "../words.js";
 import { readReport } from "./reader.js";
 
@@ -165,7 +165,7 @@ function currentTransit(open, { warehouse, skuPrefix }) {
 export async function readInTransit(filter) {
   const open = await readTransfers(false);
   const transit = filter.at === undefined ? currentTransit(open, filter) : await pastTransit(open, filter, filter.at);
-  const levels = [...groupBy(transit.levels, levelId).values()].map((some) => ({
+  const levels = [...groupBy(transit.levels, keyText).values()].map((some) => ({
     sku: some[0].sku,
     warehouse: some[0].warehouse,
     units: sumOf(some, ({ units }) => units),

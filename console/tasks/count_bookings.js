@@ -6,7 +6,7 @@
 // cluster/commands/counts/later_bookings.h applies this rule for the command line.
 import { readLevelHistory } from "../batches.js";
 import { read, unlessDenied } from "../calls.js";
-import { readAll } from "../paging.js";
+import { MAX_PENDING, readAll } from "../paging.js";
 import { activityName, occurredMs } from "../terms.js";
 import { change, counted, nameText, number, someOf, timeText } from "../words.js";
 import { findCounts, findLines } from "./count_reads.js";
@@ -20,7 +20,6 @@ import { keyText, levelsNow } from "./levels.js";
 
 const BOOKING_OPS = ["ADJUST", "WRITE_OFF", "RETURN", "TRANSFER_IN", "TRANSFER_OUT"];
 const MAX_HISTORY_ROWS = 50000;
-const MAX_PENDING = 1000;
 const MAX_NAMED_BOOKINGS = 5;
 const MAX_NAMED_LINES = 20;
 const TOO_MANY = "There are too many bookings to check them all against the count. Check the history first.";
