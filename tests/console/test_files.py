@@ -257,7 +257,7 @@ class Files(NewNode):
     def finish(self, case: Case) -> Result:
         if case.kind == "costs":
             self.user.press("Calculate")
-            self.user.sees("The total is")
+            self.user.sees("The total on hand is")
             rows = "[...document.querySelector('section:has(.file-form) tbody').rows]"
             cells = self.page.run(f"{rows}.map(({{cells}}) => [...cells].map((cell) => cell.textContent))")
             return {row[0]: row[3] for row in cells if row[3]}
