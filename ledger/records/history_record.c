@@ -171,6 +171,7 @@ static const struct sparse_number details[] = {
     {AT(details.basis_terms.assumed_ms), 0, LIMIT_DUE_MS},
     {AT(details.terms.assumed_units), -LIMIT_EXPECTED, LIMIT_EXPECTED},
     {AT(details.terms.assumed_ms), 0, LIMIT_DUE_MS},
+    {AT(details.withdrawn_ms), 0, LIMIT_TIME_MS},
 };
 
 static const size_t texts[] = {

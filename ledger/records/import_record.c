@@ -111,7 +111,7 @@ bool import_record_decode(struct bytes value, struct import_record *import, stru
 
 /* The order is part of the format: append only. */
 static const struct sparse_number numbers[] = {
-    NUMBER(flags, 2 * IMPORTED_CORRECTION - 1), /* the maximum has all flags set */
+    NUMBER(flags, 2 * IMPORTED_CONFIRMED - 1), /* the maximum has all flags set */
     NUMBER(as_of_ms, LIMIT_TIME_MS),
     {offsetof(struct imported_level, quantity), -LIMIT_QUANTITY, LIMIT_QUANTITY},
     NUMBER(from.index, INT64_MAX),
@@ -129,6 +129,7 @@ static const struct sparse_number numbers[] = {
     NUMBER(policy_import[POLICY_LOW_STOCK], INT64_MAX),
     NUMBER(policy_import[POLICY_SAFETY_STOCK], INT64_MAX),
     NUMBER(policy_import[POLICY_BACKORDER_LIMIT], INT64_MAX),
+    NUMBER(observed_ms, LIMIT_TIME_MS),
 };
 
 void imported_level_encode(struct buffer *out, const struct imported_level *level)

@@ -94,6 +94,7 @@ static void convert_history(const struct time_record *times, conversion convert,
     record->details.previous_basis_ms = convert(times, record->details.previous_basis_ms);
     record->details.last_count_ms = convert(times, record->details.last_count_ms);
     record->details.basis_ms = convert(times, record->details.basis_ms);
+    record->details.withdrawn_ms = convert(times, record->details.withdrawn_ms);
     convert_terms(times, convert, &record->details.basis_terms);
     convert_terms(times, convert, &record->details.terms);
     record->confirmed_ms = convert(times, record->confirmed_ms);
@@ -343,6 +344,7 @@ static void convert_imported(const struct time_record *times, conversion convert
                              struct imported_level *record)
 {
     record->as_of_ms = convert(times, record->as_of_ms);
+    record->observed_ms = convert(times, record->observed_ms);
     convert_observed(times, convert, &record->before);
     convert_observed(times, convert, &record->replaced.before);
 }

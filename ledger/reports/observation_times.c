@@ -295,10 +295,13 @@ bool observation_times_take_superseded(struct observation_times *times,
     while (at + 1 < times->count && times->items[at].import != tag) {
         at++;
     }
-    if (at + 1 >= times->count) {
-        return false;
-    }
-    if (restore_replaced(times, &times->items[at], &difference)) {
+    if (at + 1 >= times->count) { /* the import has no row left, but the undo may name a time */
+        at = observation_times_find(times, undo->details.withdrawn_ms);
+        if (undo->details.withdrawn_ms == 0 || at + 1 >= times->count ||
+            times->items[at].time_ms != undo->details.withdrawn_ms) {
+            return false;
+        }
+    } else if (restore_replaced(times, &times->items[at], &difference)) {
         report_add(&times->items[at].units, -difference);
         *taken =
             (struct superseded_observation){times->items[at].time_ms, difference, false, at + 1};

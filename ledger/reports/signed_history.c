@@ -515,6 +515,14 @@ static void post_superseded_undo(struct signed_history *history, const struct hi
                                                     occurring_at(time, taken.time_ms));
         doubt_offset(history, occurring_at(time, taken.time_ms + 1),
                      observations->items[taken.next].time_ms);
+        /* If the feed row before this one has no row either, it may have included the movements. */
+        if (taken.time_ms == row->details.withdrawn_ms && taken.units != 0 &&
+            (taken.next == 0 || observations->items[taken.next - 1].time_ms < row->report_ms)) {
+            mark_estimated(
+                history,
+                date_of(history, occurring_at(time, smaller(row->report_ms, taken.time_ms))),
+                date_of(history, occurring_at(time, observations->items[taken.next].time_ms)));
+        }
         post_at_observation(history, taken.next, taken.units, time);
         is_found = true;
     }

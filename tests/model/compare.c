@@ -216,6 +216,8 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            terms_equal(&a->details.basis_terms, &b->details.basis_terms, difference) &&
            terms_equal(&a->details.terms, &b->details.terms, difference) &&
            same_signed("revision", a->details.revision, b->details.revision, difference) &&
+           same_signed("withdrawn_ms", a->details.withdrawn_ms, b->details.withdrawn_ms,
+                       difference) &&
            same_signed("report_ms", a->report_ms, b->report_ms, difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
            lots_equal(a->lots, b->lots, difference) &&

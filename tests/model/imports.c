@@ -144,7 +144,35 @@ static void inherit(struct imported_level *did, const struct imported_level *for
 
 static bool is_unchanged_feed_row(const struct imported_level *did)
 {
-    return (did->flags | IMPORTED_REPLACED_RECORD) == (IMPORTED_STOCK | IMPORTED_REPLACED_RECORD);
+    int64_t ignored = IMPORTED_REPLACED_RECORD | IMPORTED_NAMED | IMPORTED_CONFIRMED;
+    return (did->flags | ignored) == (IMPORTED_STOCK | ignored);
+}
+
+static int64_t feed_ms(const struct imported_level *did)
+{
+    return did->observed_ms != 0 ? did->observed_ms : did->as_of_ms;
+}
+
+static bool repeats_time(const struct imported_level *did)
+{
+    return feed_ms(did) == greater(did->before.time_ms, did->before.basis_ms);
+}
+
+void imports_note_next(struct model *model, struct bytes sku, uint32_t warehouse,
+                       const struct stock_record *now, const struct sighting *sighting,
+                       bool changes)
+{
+    struct imported *previous = imports_find_level(model, now->observed.import, sku, warehouse);
+    if (model_version(model) < 8 || previous == nullptr || previous->tag == sighting->import ||
+        (previous->did.flags & IMPORTED_STOCK) == 0) {
+        return;
+    }
+    if (sighting->time_ms == stock_basis_ms(now)) {
+        previous->did.flags |= IMPORTED_CONFIRMED;
+    }
+    if ((previous->did.flags & IMPORTED_CHANGE) == 0 && (changes || now->observed.basis_ms == 0)) {
+        previous->did.flags |= IMPORTED_NAMED;
+    }
 }
 
 static bool was_stated_since(const struct stock_record *now, const struct imported_level *did,
@@ -171,11 +199,20 @@ void imports_note_stock(struct model *model, const struct ledger_command *comman
         (sighting->is_by_lot || now.observed.lots_ms == previous->did.before.lots_ms) &&
         sighting->time_ms > stock_newest_observed_ms(&now)) {
         forgotten = previous->did;
-        remove_level(model, previous);
+        if (model_version(model) < 8 ||
+            !(changes || (forgotten.flags & IMPORTED_NAMED) != 0 || repeats_time(&forgotten))) {
+            remove_level(model, previous);
+        } else { /* reports need its undo */
+            struct imported_level next = {};
+            inherit(&next, &forgotten);
+            previous->did.flags &= ~IMPORTED_REPLACED_RECORD;
+            previous->did.from = next.replaced.from;
+            previous->did.before = next.replaced.before;
+        }
     }
     struct imported_level *did = make_level(model, command);
     if ((did->flags & IMPORTED_STOCK) == 0 || now.observed.import != sighting->import) {
-        did->flags &= ~(IMPORTED_REVIVAL | IMPORTED_REPLACED_RECORD);
+        did->flags &= ~(IMPORTED_REVIVAL | IMPORTED_REPLACED_RECORD | IMPORTED_CONFIRMED);
         did->from = observations_here(model);
         did->before = now.observed;
         did->before.time_ms = stock_observed_ms(&now);
@@ -187,6 +224,8 @@ void imports_note_stock(struct model *model, const struct ledger_command *comman
                   (changes || stock == NULL || !sighting->is_feed ? IMPORTED_CHANGE : 0) |
                   (revives ? IMPORTED_REVIVAL | IMPORTED_CHANGE : 0);
     did->as_of_ms = model->sent->as_of_ms;
+    bool has_other_time = sighting->is_feed && sighting->time_ms != did->as_of_ms;
+    did->observed_ms = model_version(model) >= 8 && has_other_time ? sighting->time_ms : 0;
     did->quantity = command->quantity;
 }
 
@@ -399,6 +438,33 @@ static struct withdrawn withdraw_level(struct model *model, const struct ledger_
     return withdrawn;
 }
 
+/* Returns the time that a row names and that the undo leaves without an observation, or 0. */
+static int64_t release_time(struct model *model, const struct imported *level)
+{
+    const struct imported_level *did = &level->did;
+    int64_t time_ms = feed_ms(did);
+    int64_t named = did->flags & IMPORTED_NAMED;
+    if (model_version(model) < 8 || time_ms == 0 ||
+        (did->flags & (IMPORTED_STOCK | IMPORTED_CONFIRMED)) != IMPORTED_STOCK) {
+        return 0;
+    }
+    for (int depth = 0; repeats_time(did); depth++) {
+        struct imported *twin =
+            imports_find_level(model, did->before.import, level->sku, level->warehouse);
+        if (depth == 16 || twin == nullptr || twin->tag == level->tag ||
+            (twin->did.flags & IMPORTED_STOCK) == 0 || feed_ms(&twin->did) != time_ms) {
+            return 0;
+        }
+        if (!is_undone(model, twin->tag)) {
+            twin->did.flags = (twin->did.flags | named) & ~IMPORTED_CONFIRMED;
+            return 0;
+        }
+        did = &twin->did;
+        named |= did->flags & IMPORTED_NAMED;
+    }
+    return named != 0 ? time_ms : 0;
+}
+
 static void report_level(struct model *model, const struct imported *level,
                          const struct withdrawn *withdrawn, struct undo_totals *totals)
 {
@@ -460,9 +526,14 @@ static void undo_level(struct model *model, const struct ledger_command *command
                                          .last_count_ms = wanted.observed.last_count_ms,
                                          .basis_terms = sightings_terms(model, &wanted.observed)};
     bool had_corrected = (level->did.flags & IMPORTED_CORRECTION) != 0;
-    if (had_corrected && withdrawn.verdict == LEDGER_COUNT_STALE) {
+    bool is_stale = withdrawn.verdict == LEDGER_COUNT_STALE;
+    int64_t released_ms =
+        is_stale || withdrawn.verdict == LEDGER_OK ? release_time(model, level) : 0;
+    by.details.withdrawn_ms = is_stale && released_ms < stock_basis_ms(&wanted) ? released_ms : 0;
+    if (is_stale && (had_corrected || by.details.withdrawn_ms != 0)) {
         by.details.basis_ms = stock_basis_ms(&wanted);
-        by.report_ms = level->did.before.time_ms;
+        by.report_ms =
+            greater(level->did.before.time_ms, had_corrected ? 0 : level->did.before.basis_ms);
     }
     bool corrects = (had_corrected && withdrawn.verdict == LEDGER_OK) || by.details.basis_ms != 0 ||
                     balance_has_row(by) ||

@@ -259,6 +259,7 @@ static void book(struct model *model, const struct ledger_command *command, stru
                    (model_version(model) >= 7 && details_change_shortfall(&details));
     bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;
     int64_t previous_ms = stock != NULL ? stock_observed_ms(&now) : 0;
+    imports_note_next(model, sku, warehouse, &now, sighting, plan->changes);
     now.observed = observed_after(sighting, plan, is_unchanged_feed_row, &now);
     if (model_version(model) >= 8 && is_count) {
         now.observed.last_count_ms = sighting->time_ms;

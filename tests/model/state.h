@@ -900,6 +900,10 @@ bool imports_has_row(const struct model *model, const struct ledger_command *com
 void imports_note_correction(struct model *model, const struct ledger_command *command);
 void imports_note_stock(struct model *model, const struct ledger_command *command,
                         const struct sighting *sighting, bool changes, bool revives);
+/* `now` is the stock level before the sighting. */
+void imports_note_next(struct model *model, struct bytes sku, uint32_t warehouse,
+                       const struct stock_record *now, const struct sighting *sighting,
+                       bool changes);
 void imports_note_size(struct model *model, const struct ledger_command *command, int64_t change);
 /* The command, a SetStock, waits for approval. */
 void imports_note_pending(struct model *model, const struct ledger_command *command);

@@ -268,6 +268,7 @@ static void fix_change(const struct leap *rewind, struct change *change)
     fix(rewind, &change->row.details.previous_basis_ms);
     fix(rewind, &change->row.details.last_count_ms);
     fix(rewind, &change->row.details.basis_ms);
+    fix(rewind, &change->row.details.withdrawn_ms);
     struct net_terms *terms[] = {&change->row.details.basis_terms, &change->row.details.terms};
     for (int i = 0; i < 2; i++) {
         fix(rewind, &terms[i]->orders_until_ms);
@@ -294,6 +295,7 @@ static void fix_stocks(struct model *model, const struct leap *rewind)
     }
     for (uint32_t i = 0; i < model->imported.count; i++) {
         fix(rewind, &model->imported.items[i].did.as_of_ms);
+        fix(rewind, &model->imported.items[i].did.observed_ms);
         fix_observed(rewind, &model->imported.items[i].did.before);
         fix_observed(rewind, &model->imported.items[i].did.replaced.before);
     }

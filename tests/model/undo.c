@@ -227,5 +227,6 @@ void undo_restore_feed_row(struct model *model, const struct imported *level,
         did->flags |= IMPORTED_STOCK;
         did->from = oldest->replaced.from;
         did->before = oldest->replaced.before;
+        did->observed_ms = model_version(model) >= 8 ? oldest->before.basis_ms : 0;
     }
 }

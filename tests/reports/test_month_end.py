@@ -136,14 +136,48 @@ class Figures(Case):
             self.book(34, "sell o A=2 occurred=-7d")
             self.assertEqual(self.quantities(30, 32), [8, 1000], later)
 
-    def test_a_replaced_feed_that_changed_nothing_keeps_its_offsets_when_undone(self):
-        """A documented limit: no row names the import of such a feed."""
-        self.book(1, "set A 10")
-        self.book(29, "set A 10 as-of=-1h import=stale")
-        self.book(30, "sell o A=2 occurred=-2d")
-        self.book(32, *count("c", 8))
-        self.book(33, "undo stale")
-        self.assertEqual(self.closings(**CLOSED), "10 8 8")
+    def test_an_undone_feed_that_changed_nothing_closes_as_if_never_imported(self):
+        feed, twin = ((29, f"set A 10 as-of=-1h import={name}") for name in ("stale", "twin"))
+        undo, undo_twin = (33, "undo stale"), (33, "undo twin")
+        sale, counted = (30, "sell o A=2 occurred=-2d"), (32, *count("c", 8))
+        unchanged, changed = ((32, f"set A {units} as-of=-1h import=next") for units in (10, 8))
+        late_sale = (32.5, "sell o A=2 occurred=-108h")
+        for first_closing, steps in (
+            (8, [feed, sale, counted, undo]),
+            (10, [feed, twin, sale, counted, undo]),
+            (10, [feed, twin, sale, counted, undo_twin]),
+            (10, [feed, (29, "set A 10 as-of=-1h"), sale, counted, undo]),
+            (8, [feed, twin, sale, counted, undo, undo_twin]),
+            (8, [feed, twin, sale, counted, undo_twin, undo]),
+            (8, [feed, sale, (30, "set A 10 as-of=-25h import=twin"), unchanged, undo, undo_twin]),
+            (8, [feed, (29, "set A 99 as-of=-1h import=twin"), sale, counted, undo, undo_twin]),
+            (8, [feed, sale, undo]),
+            (8, [feed, sale, unchanged, undo]),
+            (8, [feed, counted, undo, (34, "sell o A=2 occurred=-6d")]),
+            (8, [feed, changed, late_sale, undo]),
+            (8, [(28.5, "set A 10 as-of=-24h import=earlier"), feed, changed, late_sale, undo]),
+        ):
+            undone = [step[1].split()[1] for step in steps if step[1].startswith("undo")]
+            kept = [step for step in steps if not step[1].endswith(tuple(undone))]
+            closings = []
+            for played in (steps, kept):
+                self.open()
+                for step in ((1, "set A 10"), *played, (100,)):
+                    self.book(*step)
+                closings.append(self.closings(**OCCURRED))
+                self.assertEqual(self.quantities(30), [first_closing], played)
+            self.assertEqual(*(closing.replace("~", "") for closing in closings), steps)
+
+    def test_an_undone_feed_that_changed_nothing_is_marked_if_it_followed_another(self):
+        for earlier, closings in (([], "8 8 8"), (["set A 10 as-of=-12h import=earlier"], "8~ 8~ 8")):
+            self.open()
+            self.book(1, "set A 10")
+            self.book(29, *earlier, "set A 10 as-of=-1h import=stale")
+            self.book(30, "sell o A=2 occurred=-2d")
+            self.book(32, *count("c", 8))
+            self.book(33, "undo stale")
+            self.book(100)
+            self.assertEqual(self.closings(**OCCURRED), closings)
 
     def test_an_undone_first_import_leaves_no_opening(self):
         self.book(31, "set A 1000 as-of=-1h import=wrong", "adjust A +2 occurred=-9d")

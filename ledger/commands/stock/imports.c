@@ -15,6 +15,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "commands/stock/feed_times.h"
 #include "records/store_access.h"
 
 int64_t import_tag(struct bytes import_id)
@@ -206,7 +207,11 @@ static bool is_needed_for_undo(const struct stock_record *stock, const struct im
 
 /* Removes the level record of an earlier feed row that changed nothing, when a newer observation
  * from another import arrives. Otherwise a feed that runs every few minutes would pile up such
- * records. `imported` is the level record of the newer observation. */
+ * records. `imported` is the level record of the newer observation.
+ *
+ * From ledger version 8 on, the record stays if reports need its undo (feed_times.h). It then
+ * becomes what ledger_restore_removed_record would restore, so that every undo has the same result.
+ */
 static void remove_unchanged_feed_record(struct ledger *ledger, const struct stock_slot *level,
                                          const struct observation *observation,
                                          struct imported_level *imported)
@@ -223,9 +228,19 @@ static void remove_unchanged_feed_record(struct ledger *ledger, const struct sto
         is_needed_for_undo(stock, &slot.record, observation)) {
         return;
     }
-    ledger_remove(ledger, ledger_key_imported(&key, tag, level->key), slot.hash);
     if (ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
         inherit_removed_record(imported, &slot.record);
+    }
+    bool is_needed_for_reports = observation_changes(observation) ||
+                                 (slot.record.flags & IMPORTED_NAMED) != 0 ||
+                                 imported_repeats_time(&slot.record);
+    if (!is_needed_for_reports || !ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        ledger_remove(ledger, ledger_key_imported(&key, tag, level->key), slot.hash);
+    } else if ((slot.record.flags & IMPORTED_REPLACED_RECORD) != 0) {
+        slot.record.flags &= ~IMPORTED_REPLACED_RECORD;
+        slot.record.from = imported->replaced.from;
+        slot.record.before = imported->replaced.before;
+        ledger_save_imported(ledger, tag, level, &slot);
     }
 }
 
@@ -255,7 +270,7 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
     struct imported_level *imported = &slot.record;
     assert(observation->import != 0 && observation->import == import_tag(command->import_id));
     if ((imported->flags & IMPORTED_STOCK) == 0 || stock->observed.import != observation->import) {
-        imported->flags &= ~(IMPORTED_REVIVAL | IMPORTED_REPLACED_RECORD);
+        imported->flags &= ~(IMPORTED_REVIVAL | IMPORTED_REPLACED_RECORD | IMPORTED_CONFIRMED);
         imported->flags |= IMPORTED_STOCK;
         imported->from = ledger_next_row(ledger);
         imported->before = stock->observed;
@@ -272,6 +287,10 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
         imported->flags |= IMPORTED_REVIVAL | IMPORTED_CHANGE;
     }
     imported->as_of_ms = ledger_as_sent(ledger, command)->as_of_ms;
+    if (ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+        bool differs = observation->is_feed && observation->time_ms != imported->as_of_ms;
+        imported->observed_ms = differs ? observation->time_ms : 0;
+    }
     imported->quantity = command->quantity;
     ledger_save_imported(ledger, observation->import, level, &slot);
     if (observation_size(observation) != 0 && ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {

@@ -38,7 +38,8 @@ struct imported_level_slot {
  */
 static inline bool imported_is_unchanged_feed_row(const struct imported_level *imported)
 {
-    return (imported->flags & ~IMPORTED_REPLACED_RECORD) == IMPORTED_STOCK;
+    return (imported->flags & ~(IMPORTED_REPLACED_RECORD | IMPORTED_NAMED | IMPORTED_CONFIRMED)) ==
+           IMPORTED_STOCK;
 }
 
 /* Returns the import's tag, a positive hash of the id. Returns 0 for the empty id. */

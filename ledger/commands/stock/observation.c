@@ -14,6 +14,7 @@
 #include "commands/lots/lot_sweep.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/departure.h"
+#include "commands/stock/feed_times.h"
 #include "commands/stock/limits.h"
 #include "ledger/lot.h"
 #include "records/stock_parts.h"
@@ -170,6 +171,7 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     const struct net_terms basis_terms = observed_net_terms(&stock->observed);
     bool is_unchanged_feed_row =
         observation->is_feed && slot->found && !observation_changes(observation);
+    ledger_note_next_observation(ledger, slot, observation);
     if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
         limits_renew_allowance(slot, observation);
     }

@@ -26,6 +26,7 @@
 #include "commands/lots/lot_observations.h"
 #include "commands/lots/lot_sweep.h"
 #include "commands/stock/adjustments.h"
+#include "commands/stock/feed_times.h"
 #include "commands/stock/limits.h"
 #include "commands/stock/withdrawal.h"
 #include "records/store_access.h"
@@ -258,11 +259,17 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     }
     /* Reports by occurrence need a row even if the undo changes only the past. */
     bool is_superseded = withdrawal.verdict == LEDGER_COUNT_STALE;
-    bool corrects_past = (imported.flags & IMPORTED_CORRECTION) != 0 &&
-                         (withdrawal.verdict == LEDGER_OK || is_superseded);
+    bool is_withdrawn = (imported.flags & IMPORTED_STOCK) != 0 &&
+                        (withdrawal.verdict == LEDGER_OK || is_superseded);
+    int64_t feed_ms = is_withdrawn ? ledger_release_feed_time(ledger, tag, level, &imported) : 0;
+    details.withdrawn_ms = is_superseded && feed_ms < details.previous_basis_ms ? feed_ms : 0;
+    bool corrects_past =
+        is_withdrawn && ((imported.flags & IMPORTED_CORRECTION) != 0 || details.withdrawn_ms != 0);
     if (corrects_past && is_superseded) {
         details.basis_ms = details.previous_basis_ms;
-        withdrawal.report_ms = imported.before.time_ms;
+        bool has_row = (imported.flags & IMPORTED_CORRECTION) != 0;
+        withdrawal.report_ms =
+            larger(imported.before.time_ms, has_row ? 0 : imported.before.basis_ms);
     }
     bool corrects =
         withdrawal_corrects(&withdrawal) || details_change_shortfall(&details) || corrects_past;

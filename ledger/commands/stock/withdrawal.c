@@ -113,6 +113,9 @@ void ledger_restore_removed_record(struct ledger *ledger, const struct stock_slo
         slot.record.flags |= IMPORTED_STOCK;
         slot.record.from = removed.from;
         slot.record.before = removed.before;
+        if (ledger_has(ledger, FEATURE_REPORT_TIMES)) {
+            slot.record.observed_ms = withdrawal->oldest.before.basis_ms;
+        }
         ledger_save_imported(ledger, tag, level, &slot);
     }
 }

@@ -593,6 +593,8 @@ struct signed_details {
     struct net_terms basis_terms;
     struct net_terms terms; /* of the row's own observation */
     int64_t revision;       /* how a movement changed the units that were added to its basis */
+    /* For an undo with basis_ms: the time of a withdrawn feed row that has no row, or 0. */
+    int64_t withdrawn_ms;
     /* For a movement or a SET, even without is_stored: see records/lot_facts.h. */
     struct bytes lot_facts;
 };
@@ -994,6 +996,9 @@ enum {
     IMPORTED_REPLACED_RECORD = IMPORTED_POLICY << STOCK_POLICIES, /* see imported_level.replaced */
     /* From ledger version 8 on: an observation of the import changed the signed quantity. */
     IMPORTED_CORRECTION = 2 * IMPORTED_REPLACED_RECORD,
+    /* These two are for reports, also from version 8 on (commands/stock/feed_times.h). */
+    IMPORTED_NAMED = 2 * IMPORTED_CORRECTION, /* a row names the time of this unchanged feed row */
+    IMPORTED_CONFIRMED = 2 * IMPORTED_NAMED,  /* a later observation has the same time */
 };
 
 /* What an import did to one stock level. */
@@ -1001,6 +1006,7 @@ struct imported_level {
     int64_t flags;
     int64_t as_of_ms; /* this and `quantity` are from the import's last SetStock */
     int64_t quantity;
+    int64_t observed_ms; /* from version 8 on: a feed row's time if it is not as_of_ms, else 0 */
     /* The end of the history just before the import's first SetStock: the position of the next row
      * to be written. */
     struct row_link from;
