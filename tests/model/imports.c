@@ -465,6 +465,23 @@ static int64_t release_time(struct model *model, const struct imported *level)
     return named != 0 ? time_ms : 0;
 }
 
+/* The row of an undo names the time of the observation that remains. */
+static void name_remaining(struct model *model, const struct imported *level, int64_t tag)
+{
+    struct imported *remaining = imports_find_level(model, tag, level->sku, level->warehouse);
+    if (model_version(model) >= 8 && remaining != nullptr && tag != level->tag &&
+        (remaining->did.flags & (IMPORTED_STOCK | IMPORTED_CHANGE)) == IMPORTED_STOCK) {
+        remaining->did.flags |= IMPORTED_NAMED;
+    }
+}
+
+static bool has_stated_mark(const struct model *model, const struct stock_record *now,
+                            const struct imported_level *did, int mark)
+{
+    return was_stated_since(now, did, mark) &&
+           (model_version(model) < 8 || now->observed.marks[mark].stated_ms <= feed_ms(did));
+}
+
 static void report_level(struct model *model, const struct imported *level,
                          const struct withdrawn *withdrawn, struct undo_totals *totals)
 {
@@ -474,8 +491,8 @@ static void report_level(struct model *model, const struct imported *level,
                            now.observed.lots_ms <= level->did.as_of_ms;
     bool still_counts = model_version(model) >= 5 &&
                         (stock_basis_ms(&now) <= level->did.as_of_ms || has_stated_lots ||
-                         was_stated_since(&now, &level->did, DAMAGED) ||
-                         was_stated_since(&now, &level->did, INSPECTION));
+                         has_stated_mark(model, &now, &level->did, DAMAGED) ||
+                         has_stated_mark(model, &now, &level->did, INSPECTION));
     bool has_failed = withdrawn->verdict != LEDGER_OK &&
                       (still_counts || (level->did.flags & IMPORTED_CHANGE) != 0);
     if (has_failed || withdrawn->is_incomplete) {
@@ -532,11 +549,12 @@ static void undo_level(struct model *model, const struct ledger_command *command
     by.details.withdrawn_ms = is_stale && released_ms < stock_basis_ms(&wanted) ? released_ms : 0;
     if (is_stale && (had_corrected || by.details.withdrawn_ms != 0)) {
         by.details.basis_ms = stock_basis_ms(&wanted);
-        by.report_ms =
-            greater(level->did.before.time_ms, had_corrected ? 0 : level->did.before.basis_ms);
+        const struct stock_observed *earlier = &level->did.before;
+        by.report_ms = greater(earlier->time_ms,
+                               had_corrected ? 0 : greater(earlier->basis_ms, earlier->skipped_ms));
     }
-    bool corrects = (had_corrected && withdrawn.verdict == LEDGER_OK) || by.details.basis_ms != 0 ||
-                    balance_has_row(by) ||
+    bool corrects = ((had_corrected || released_ms != 0) && withdrawn.verdict == LEDGER_OK) ||
+                    by.details.basis_ms != 0 || balance_has_row(by) ||
                     (model_version(model) >= 7 && details_change_shortfall(&by.details));
     bool retires = wanted.retired != before.retired;
     restore_policies(model, stock, level, &wanted);
@@ -557,6 +575,7 @@ static void undo_level(struct model *model, const struct ledger_command *command
         state_note_quietly(model, stock, &now);
     }
     if (corrects) {
+        name_remaining(model, level, wanted.observed.import);
         state_move(model, level->sku, level->warehouse, HISTORY_CORRECTION, by, (struct bytes){0},
                    command);
     } else {

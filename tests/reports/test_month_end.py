@@ -169,15 +169,36 @@ class Figures(Case):
             self.assertEqual(*(closing.replace("~", "") for closing in closings), steps)
 
     def test_an_undone_feed_that_changed_nothing_is_marked_if_it_followed_another(self):
-        for earlier, closings in (([], "8 8 8"), (["set A 10 as-of=-12h import=earlier"], "8~ 8~ 8")):
+        sale, changed = (30, "sell o A=2 occurred=-2d"), (32, "set A 8 as-of=-1h import=next")
+        for (earlier, closings), later in itertools.product(
+            (([], "8 8 8"), (["set A 10 as-of=-12h import=earlier"], "8~ 8~ 8")),
+            ([sale, (32, *count("c", 8))], [sale, changed], [changed, (32.5, "sell o A=2 occurred=-108h")]),
+        ):
             self.open()
             self.book(1, "set A 10")
             self.book(29, *earlier, "set A 10 as-of=-1h import=stale")
-            self.book(30, "sell o A=2 occurred=-2d")
-            self.book(32, *count("c", 8))
-            self.book(33, "undo stale")
-            self.book(100)
-            self.assertEqual(self.closings(**OCCURRED), closings)
+            for step in (*later, (33, "undo stale"), (100,)):
+                self.book(*step)
+            self.assertEqual(self.closings(**OCCURRED), closings, later)
+
+    def test_feeds_that_are_undone_newest_first_include_no_later_upload(self):
+        self.book(1, "set A 10")
+        self.book(29, "set A 10 as-of=-2h import=first", "set A 99 as-of=-1h import=second")
+        self.book(30, "undo second", "undo first")
+        self.book(32, *count("c", 8))
+        self.book(33, "sell o A=2 occurred=-5d")
+        self.book(100)
+        # The report cannot rule out an earlier feed without a row, so it marks the figures.
+        self.assertEqual(self.closings(**OCCURRED), "8~ 8~ 8")
+
+    def test_a_feed_that_only_an_undo_names_is_withdrawn(self):
+        self.book(1, "set A 10")
+        self.book(29, "set A 10 as-of=-3h import=first", "set A 10 as-of=-1h import=second")
+        self.book(30, "sell o A=1 occurred=-26h", "undo second", "undo first")
+        self.book(32, *count("c", 7))
+        self.book(33, "sell p A=2 occurred=-5d")
+        self.book(100)
+        self.assertEqual(self.closings(**OCCURRED), "7~ 7~ 7")
 
     def test_an_undone_first_import_leaves_no_opening(self):
         self.book(31, "set A 1000 as-of=-1h import=wrong", "adjust A +2 occurred=-9d")

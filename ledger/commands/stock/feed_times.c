@@ -37,6 +37,18 @@ void ledger_note_next_observation(struct ledger *ledger, const struct stock_slot
     }
 }
 
+void ledger_note_undo_row(struct ledger *ledger, int64_t tag, const struct stock_slot *level)
+{
+    int64_t named = level->record.observed.import;
+    if (!ledger_has(ledger, FEATURE_REPORT_TIMES) || named == 0 || named == tag) {
+        return;
+    }
+    struct imported_level_slot slot = ledger_load_imported(ledger, named, level);
+    if (changed_nothing(&slot.record)) {
+        save_flags(ledger, named, level, &slot, slot.record.flags | IMPORTED_NAMED);
+    }
+}
+
 int64_t ledger_release_feed_time(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
                                  const struct imported_level *imported)
 {

@@ -29,6 +29,10 @@ static inline bool imported_repeats_time(const struct imported_level *imported)
 void ledger_note_next_observation(struct ledger *ledger, const struct stock_slot *level,
                                   const struct observation *observation);
 
+/* Updates the flags of the import whose observation an undo's row names. `tag` is the undone
+ * import, and `level` is the state after the undo. */
+void ledger_note_undo_row(struct ledger *ledger, int64_t tag, const struct stock_slot *level);
+
 /* Takes note that the import with this tag and level record is undone. Returns the time at which no
  * observation remains although a row names an unchanged feed row there, or 0. */
 int64_t ledger_release_feed_time(struct ledger *ledger, int64_t tag, const struct stock_slot *level,

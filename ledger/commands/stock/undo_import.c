@@ -144,12 +144,16 @@ static void list_correction(struct undo *undo, struct stock_key level, int64_t c
  *
  * Both effects end once on_hand is based on a newer observation (stock_basis_ms). The row may also
  * have reported lots, or units that are damaged or in inspection (`marks`). Those quantities can
- * remain in force for longer. */
-static bool may_still_matter(const struct stock_record *stock,
+ * remain in force until a later observation reports them. Before ledger version 8, such a later
+ * report of marks is mistaken for the row's. */
+static bool may_still_matter(const struct ledger *ledger, const struct stock_record *stock,
                              const struct imported_level *imported)
 {
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
-        if (stock->observed.marks[i].stated_ms != imported->before.marks[i].stated_ms) {
+        int64_t stated_ms = stock->observed.marks[i].stated_ms;
+        bool is_restated =
+            ledger_has(ledger, FEATURE_REPORT_TIMES) && stated_ms > imported_feed_ms(imported);
+        if (stated_ms != imported->before.marks[i].stated_ms && !is_restated) {
             return true;
         }
     }
@@ -165,8 +169,8 @@ static void report_level(struct undo *undo, struct stock_key key, const struct s
 {
     struct undo_totals *totals = &undo->import.record.undo;
     bool corrects = withdrawal_corrects(withdrawal);
-    bool still_matters =
-        ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) && may_still_matter(stock, imported);
+    bool still_matters = ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) &&
+                         may_still_matter(undo->ledger, stock, imported);
     bool has_failed = withdrawal->verdict != LEDGER_OK &&
                       ((imported->flags & IMPORTED_CHANGE) != 0 || still_matters);
     if (has_failed || withdrawal->is_incomplete) {
@@ -263,13 +267,13 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
                         (withdrawal.verdict == LEDGER_OK || is_superseded);
     int64_t feed_ms = is_withdrawn ? ledger_release_feed_time(ledger, tag, level, &imported) : 0;
     details.withdrawn_ms = is_superseded && feed_ms < details.previous_basis_ms ? feed_ms : 0;
-    bool corrects_past =
-        is_withdrawn && ((imported.flags & IMPORTED_CORRECTION) != 0 || details.withdrawn_ms != 0);
+    bool has_row = (imported.flags & IMPORTED_CORRECTION) != 0;
+    bool withdraws_named_time = is_superseded ? details.withdrawn_ms != 0 : feed_ms != 0;
+    bool corrects_past = is_withdrawn && (has_row || withdraws_named_time);
     if (corrects_past && is_superseded) {
         details.basis_ms = details.previous_basis_ms;
-        bool has_row = (imported.flags & IMPORTED_CORRECTION) != 0;
-        withdrawal.report_ms =
-            larger(imported.before.time_ms, has_row ? 0 : imported.before.basis_ms);
+        int64_t previous_feed_ms = larger(imported.before.basis_ms, imported.before.skipped_ms);
+        withdrawal.report_ms = larger(imported.before.time_ms, has_row ? 0 : previous_feed_ms);
     }
     bool corrects =
         withdrawal_corrects(&withdrawal) || details_change_shortfall(&details) || corrects_past;
@@ -281,6 +285,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
         ledger_note_counted(ledger, level, true);
     }
     if (corrects) {
+        ledger_note_undo_row(ledger, tag, level);
         ledger_post(ledger, &(struct posting){.stock = level,
                                               .op = HISTORY_CORRECTION,
                                               .change = withdrawal.change,

@@ -104,6 +104,20 @@ static const struct fixture_case cases[] = {
          "count R => 1\n"
          "undo c => OK restored=0 skipped=0\n"
          "set A 9 as-of=-90s import=d => OK existed 9/0 v2\n"},
+    {"an unchanged feed row is not listed if a later one stated its damaged units again",
+     TEN "set A 10 damaged=0 as-of=-2m import=a => OK existed 10/0 v1\n"
+         "set A 8 damaged=0 as-of=-1m import=b => OK existed 8/0 v2\n"
+         "undo a dry-run => OK restored=0 skipped=0\n"
+         "undo a => OK restored=0 skipped=0\n"},
+    {"at version 7, it is listed",
+     "version 1\n"
+     "raise 7 => OK\n" TEN "set A 10 damaged=0 as-of=-2m import=a => OK existed 10/0 v1\n"
+     "set A 10 damaged=0 as-of=-1m => OK 10/0 v1\n"
+     "undo a => OK restored=0 skipped=1 | A 10>10 COUNT_STALE\n"},
+    {"it is also listed if its damaged units still apply",
+     TEN "set A 10 damaged=0 as-of=-2m import=a => OK existed 10/0 v1\n"
+         "set A 8 as-of=-1m import=b => OK existed 8/0 v2\n"
+         "undo a => OK restored=0 skipped=1 | A 10>8 COUNT_STALE\n"},
 };
 
 enum { LEVELS = 2 * LIMIT_UNDONE_LEVELS + 100 };
