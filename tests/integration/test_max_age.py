@@ -85,6 +85,7 @@ class OneNode(Case):
         examples = {
             "sku": "TEA",
             "skus": ["TEA"],
+            "terms": ["tea"],
             "keys": [{"sku": "TEA"}],
             "lines": [{"sku": "TEA", "quantity": 1}],
             "at": {"seconds": int(time.time())},
@@ -98,6 +99,8 @@ class OneNode(Case):
             if "consistency" not in names:
                 continue
             fields = {name: value for name, value in examples.items() if name in names} | special.get(method.name, {})
+            if "sku" in fields:
+                fields.pop("keys", None)  # they exclude each other
             with self.subTest(method.name):
                 self.assertFalse(call(self.node, method.name, **fields).HasField("age"))
                 self.assertTrue(call(self.node, method.name, **fields, max_age=HOUR).HasField("age"))
