@@ -95,7 +95,7 @@ static const char *id_of_order(const void *user, size_t invoice)
     return is_return ? NULL : replay_invoice_id(invoices->replay, invoice);
 }
 
-static void note_order(void *user, size_t invoice, const hf_order *, const hf_v1_order *)
+static void note_order(void *user, size_t invoice, const hf_v1_order *)
 {
     struct invoices *invoices = user;
     invoices->exist[invoice] = true;

@@ -120,9 +120,27 @@ static enum scope_answer authorize_stock_rows(const struct scope_check *scope_ch
                              warehouse_of(scope_check));
 }
 
+/* A listed id is refused as in GetOrder. If it were omitted, it would seem to be unused. */
 static enum scope_answer authorize_order_rows(const struct scope_check *scope_check)
 {
-    return authorize_overlap(scope_check, text_of(scope_check, "sku"), warehouse_of(scope_check));
+    const Holdfast__V1__ListOrdersRequest *request = scope_check->request;
+    enum scope_answer answer = authorize_overlap(scope_check, request->sku, request->warehouse);
+    for (size_t i = 0; i < request->n_order_ids && answer == SCOPE_WITHIN; i++) {
+        answer = authorize_order_id(scope_check, request->order_ids[i]);
+    }
+    return answer;
+}
+
+static enum scope_answer authorize_transfer_rows(const struct scope_check *scope_check)
+{
+    const Holdfast__V1__ListTransfersRequest *request = scope_check->request;
+    enum scope_answer answer = authorize_rows(scope_check);
+    for (size_t i = 0; i < request->n_transfer_ids && answer == SCOPE_WITHIN; i++) {
+        const struct bytes id = bytes_of_string(request->transfer_ids[i]);
+        answer = scope_transfer(scope_check->call, NEED_READ, id, request->closed, nullptr,
+                                scope_check->error);
+    }
+    return answer;
 }
 
 static enum scope_answer authorize_order(const struct scope_check *scope_check)

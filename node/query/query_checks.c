@@ -276,9 +276,36 @@ bool query_check_search_skus(const void *decoded, struct error *error)
     return true;
 }
 
+static bool check_page_of_ids(const char *field, char *const *ids, size_t count,
+                              struct error *error)
+{
+    if (count > LIMIT_PAGE_ROWS) {
+        return error_set(error, "%zu %s: at most %d are allowed", count, field, LIMIT_PAGE_ROWS);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (!check_id("the id", ids[i], error)) {
+            return error_wrap(error, "%s[%zu]", field, i);
+        }
+    }
+    return true;
+}
+
+bool query_check_list_transfers(const void *decoded, struct error *error)
+{
+    const Holdfast__V1__ListTransfersRequest *request = decoded;
+    return check_page_of_ids("transfer_ids", request->transfer_ids, request->n_transfer_ids, error);
+}
+
 bool query_check_list_orders(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListOrdersRequest *request = decoded;
+    if (request->n_order_ids != 0 &&
+        (request->state != 0 || request->sku[0] != '\0' || request->warehouse != 0 ||
+         request->expires_before != nullptr || request->confirmed_only ||
+         request->recently_closed)) {
+        return error_set(error, "order_ids cannot be combined with state, sku, warehouse, "
+                                "expires_before, confirmed_only or recently_closed");
+    }
     if (request->recently_closed &&
         (request->confirmed_only || request->state == HOLDFAST__V1__ORDER__STATE__ACTIVE)) {
         return error_set(error, "recently_closed lists only closed orders; omit confirmed_only, "
@@ -294,7 +321,7 @@ bool query_check_list_orders(const void *decoded, struct error *error)
     if (request->expires_before != NULL && request->state != HOLDFAST__V1__ORDER__STATE__ACTIVE) {
         return error_set(error, "expires_before requires state to be ACTIVE");
     }
-    return true;
+    return check_page_of_ids("order_ids", request->order_ids, request->n_order_ids, error);
 }
 
 static bool check_range(const Google__Protobuf__Timestamp *since,

@@ -47,6 +47,31 @@ static bool resume(struct paused_page *paused, bool is_shown)
            page_skip_record(&paused->page, paused->cursor);
 }
 
+/* Reads the record with this id, and adds it to the page if it exists. Returns false on error. */
+typedef bool read_by_id(struct page *page, struct bytes id, struct bytes cursor);
+
+/* Lists the records of the request's ids. The cursor is a marker, and the number of ids read. */
+static bool list_by_ids(struct page *page, char *const *ids, size_t count, struct bytes cursor,
+                        read_by_id *read)
+{
+    constexpr uint8_t marker = 0xFF;
+    static_assert(LIMIT_PAGE_ROWS <= UINT16_MAX);
+    const bool has_format = cursor.len == 3 && cursor.data[0] == marker;
+    size_t done = has_format ? (size_t)cursor.data[1] << 8 | cursor.data[2] : 0;
+    if ((cursor.len != 0 && !has_format) || done > count) {
+        return error_refuse(page->run->error, ERROR_ARGUMENT,
+                            "invalid page token for these ids; omit it to start from the first");
+    }
+    while (done < count && !page->has_more) {
+        const struct bytes id = bytes_of_string(ids[done++]);
+        const uint8_t next[] = {marker, (uint8_t)(done >> 8), (uint8_t)done};
+        if (!read(page, id, bytes_of(next, sizeof next))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Applies the filters of ListStock. Retired stock levels are left out, unless the request asks for
  * them or lists the overcommitted ones. */
 static bool matches_filters(const struct page *page, const struct stock_record *stock)
@@ -112,6 +137,7 @@ static bool visit_warehouse(void *context, uint32_t number,
 struct transfer_page {
     struct page page;
     bool with_lines;
+    bool closed;
 };
 
 /* A line that is sent costs about as much as examining this many records. */
@@ -174,6 +200,22 @@ static bool visit_order(void *context, struct bytes order_id, const struct order
     return true;
 }
 
+static bool read_order(struct page *page, struct bytes id, struct bytes cursor)
+{
+    struct order_record order;
+    bool found;
+    if (!ledger_get_order(page->run->ledger, id, &order, &found, page->run->error)) {
+        return false;
+    }
+    if (found && visit_order(page, id, &order, cursor)) {
+        for (uint32_t i = 0; i < order.line_count; i++) {
+            page->records += 1 + lot_list_page_cost(order.lines[i].lots);
+        }
+        page_skip_record(page, cursor);
+    }
+    return true;
+}
+
 bool query_run_list_orders(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListOrdersRequest *request = decoded;
@@ -188,8 +230,10 @@ bool query_run_list_orders(struct query_run *run, const void *decoded)
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer resume_cursor = {0};
-    bool ok = ledger_list_orders(run->ledger, &filter, cursor, visit_order, &page, &resume_cursor,
-                                 run->error);
+    bool ok = request->n_order_ids > 0
+                  ? list_by_ids(&page, request->order_ids, request->n_order_ids, cursor, read_order)
+                  : ledger_list_orders(run->ledger, &filter, cursor, visit_order, &page,
+                                       &resume_cursor, run->error);
     if (ok) {
         Holdfast__V1__ListOrdersResponse response = HOLDFAST__V1__LIST_ORDERS_RESPONSE__INIT;
         PAGE_ANSWER(&page, &resume_cursor, &response);
@@ -262,13 +306,33 @@ bool query_run_list_warehouses(struct query_run *run, const void *decoded)
     return true;
 }
 
+static bool read_transfer(struct page *page, struct bytes id, struct bytes cursor)
+{
+    struct transfer_page *list = (struct transfer_page *)page;
+    struct transfer_record transfer;
+    bool found;
+    if (!ledger_get_transfer(page->run->ledger, id, list->closed, &transfer, &found,
+                             page->run->error)) {
+        return false;
+    }
+    if (found) {
+        visit_transfer(list, id, &transfer, cursor);
+    }
+    return true;
+}
+
 bool query_run_list_transfers(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListTransfersRequest *request = decoded;
-    struct transfer_page list = {page_of(run, request->page_size), request->with_lines};
+    struct transfer_page list = {page_of(run, request->page_size), request->with_lines,
+                                 request->closed};
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    if (!ledger_list_transfers(run->ledger, request->closed, cursor, visit_transfer, &list,
-                               run->error)) {
+    bool ok = request->n_transfer_ids > 0
+                  ? list_by_ids(&list.page, request->transfer_ids, request->n_transfer_ids, cursor,
+                                read_transfer)
+                  : ledger_list_transfers(run->ledger, request->closed, cursor, visit_transfer,
+                                          &list, run->error);
+    if (!ok) {
         return false;
     }
     Holdfast__V1__ListTransfersResponse response = HOLDFAST__V1__LIST_TRANSFERS_RESPONSE__INIT;

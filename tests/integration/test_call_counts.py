@@ -201,13 +201,12 @@ class Shop:
 
 
 class Calls(harness.TestCase):
-    def compare(self, *roles, exempt=()):
+    def compare(self, *roles):
         few, many = (Shop(self, size, roles).run() for size in (FEW, MANY))
         for name, calls in few.calls.items():
             with self.subTest(name):
                 for method in {*calls, *many.calls[name]}:
-                    if not method.endswith(exempt):
-                        self.assertEqual(many.calls[name].get(method), calls.get(method), method)
+                    self.assertEqual(many.calls[name].get(method), calls.get(method), method)
         kinds = re.search(r"enum file_kind\b.*?\}", FILE_KINDS.read_text(), re.DOTALL)
         self.assertEqual(few.kinds, set(re.findall(r"\bFILE_[A-Z_]+", kinds[0])), "add each kind of file to Shop")
 
@@ -215,8 +214,7 @@ class Calls(harness.TestCase):
         self.compare("admin")
 
     def test_with_a_scope(self):
-        """Only a lookup shows that the id of an order or a transfer is in use outside the scope."""
-        self.compare("stock:S", "sell:S", exempt=("GetOrder", "GetTransfer"))
+        self.compare("stock:S", "sell:S")
 
     def test_an_id_in_use_outside_the_scope_stops_the_import(self):
         shop = Shop(self, 1, ["stock@2", "sell@2"])
@@ -241,15 +239,17 @@ class Calls(harness.TestCase):
         self.assertNotIn("commands[", shop.step("warehouses", f"import {warehouses}", DENIED).stderr)
         self.assertIn("Mine", shop.node.run("export", "warehouses"))
 
-    def test_holds_beyond_the_listed_orders_are_found(self):
-        """An import lists only the first orders of a ledger that has far more than the file."""
+    def test_a_few_holds_do_not_list_all_others(self):
         shop = Shop(self, 1100, ["admin"])
         shop.node.run("stock", "set", "S", "2000")
-        shop.node.run("import", shop.file("order,sku,quantity", "{w},S,1"))
+        many = shop.file("order,sku,quantity", "{w},S,1")
+        shop.node.run("import", many)
+        summary = json.loads(shop.step("again", f"import {many} -o json").stdout)
+        self.assertEqual((summary["unchanged"], shop.calls_of("again", "ListOrders")), (1100, 2))
         path = shop.write("order,sku,quantity\n" + "".join(f"{each},S,1\n" for each in (100, "100a", 999, "999a")))
         summary = json.loads(shop.step("holds", f"import {path} --dry-run -o json").stdout)
         self.assertEqual((summary["held"], summary["unchanged"]), (2, 2))
-        self.assertEqual(shop.calls_of("holds", "GetOrder"), 2)
+        self.assertEqual((shop.calls_of("holds", "GetOrder"), shop.calls_of("holds", "ListOrders")), (0, 1))
 
     def test_a_few_transfers_do_not_list_all_others(self):
         shop = Shop(self, 2100, ["admin"])
@@ -261,7 +261,9 @@ class Calls(harness.TestCase):
         done = shop.step("transfers", f"import {shop.write(TRANSFERS + rows)} --dry-run -o json")
         summary = json.loads(done.stdout)
         self.assertEqual((summary["created"], summary["unchanged"]), (2, 3))
-        self.assertEqual(shop.calls_of("transfers", "ListTransfers"), 2)
+        self.assertEqual(
+            (shop.calls_of("transfers", "GetTransfer"), shop.calls_of("transfers", "ListTransfers")), (0, 2)
+        )
 
     def test_a_batch_of_transfers_keeps_a_new_level_of_a_retired_sku_retired(self):
         shop = Shop(self, 1, ["admin"])

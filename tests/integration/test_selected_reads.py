@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Reads that seek to the stock levels which they need: SearchSkus, and the lists that take `keys`."""
+"""Reads that seek to the records which they need: SearchSkus, and the lists that take `keys` or ids."""
 
 import random
 import re
@@ -21,15 +21,73 @@ def folded(text, whole):
     return re.sub(rb"[^A-Z0-9\x80-\xff]", b"", upper) if whole else upper
 
 
-class SelectedReads(AccessCase):
-    """Short SKUs from a few characters have many look-alikes. Each SKU is in up to four warehouses."""
-
+class ReadCase(AccessCase):
     size = 1
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
         cls.root = User(cls.cluster.leader().stubs)
+
+    def keeper(self, *warehouses):
+        name = new_id()
+        self.set_user(name, *({"role": "STOCK", "warehouse": warehouse} for warehouse in warehouses))
+        stubs = Stubs(self.cluster.leader().client_address, token=self.add_token(name))
+        self.addCleanup(stubs.close)
+        return User(stubs)
+
+
+class ReadsById(ReadCase):
+    def lines_in(self, warehouse, count):
+        """Returns lines of new stock levels, which have enough units for many orders."""
+        prefix = new_id()
+        lines = [{"sku": f"{prefix}{number}", "warehouse": warehouse} for number in range(count)]
+        commands = [{"set_stock": {**line, "on_hand": 100, "request_id": new_id()}} for line in lines]
+        self.root("Execute", commands=commands, atomic=False)
+        return [{**line, "quantity": 1} for line in lines]
+
+    def assert_denied(self, user, method, **fields):
+        with self.assertRaises(grpc.RpcError) as caught:
+            user(method, **fields)
+        self.assertEqual(caught.exception.code(), grpc.StatusCode.PERMISSION_DENIED)
+
+    def test_orders_by_id(self):
+        large, other = self.lines_in(5, 1000), self.lines_in(6, 1)
+        ids = [f"order-{number}" for number in range(25, 0, -1)]
+        for order_id, lines in (*((each, large) for each in ids), ("elsewhere", other)):
+            self.assertEqual(self.root("Reserve", order_id=order_id, lines=lines).verdict, api.OK)
+        self.assertEqual(self.root("Release", order_id=ids[1]).verdict, api.OK)
+        expected = [self.root("GetOrder", order_id=each).order for each in ids]
+        for user in (self.root, self.keeper(5)):
+            for page_size, calls in ((1000, 3), (4, 7)):
+                replies = list(pages(user, "ListOrders", order_ids=["absent", *ids], page_size=page_size))
+                self.assertEqual([order for page in replies for order in page.orders], expected)
+                self.assertEqual(len(replies), calls)
+        self.assert_denied(self.keeper(5), "ListOrders", order_ids=[ids[0], "elsewhere"])
+
+    def test_transfers_by_id(self):
+        mine, other = self.lines_in(5, 2), self.lines_in(6, 1)
+        for transfer_id, lines in (("c", mine), ("b", mine), ("a", mine), ("elsewhere", other)):
+            reply = self.root("ShipTransfer", transfer_id=transfer_id, lines=lines, to_warehouse=7)
+            self.assertEqual(reply.verdict, api.OK)
+        self.assertEqual(self.root("ReceiveTransfer", transfer_id="b").verdict, api.OK)
+        request = {"transfer_ids": ["c", "absent", "b", "a"], "with_lines": True, "page_size": 1}
+        for user in (self.root, self.keeper(5)):
+            for closed, ids in ((False, "ca"), (True, "b")):
+                replies = pages(user, "ListTransfers", closed=closed, **request)
+                self.assertEqual(
+                    [transfer for page in replies for transfer in page.transfers],
+                    [user("GetTransfer", transfer_id=each, closed=closed).transfer for each in ids],
+                )
+        self.assert_denied(self.keeper(5), "ListTransfers", transfer_ids=["a", "elsewhere"])
+
+
+class SelectedReads(ReadCase):
+    """Short SKUs from a few characters have many look-alikes. Each SKU is in up to four warehouses."""
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
         cls.random = random.Random(1)
         skus = {cls.word() for _ in range(2500)} | {"z" * 255}
         cls.levels = sorted(
@@ -46,13 +104,6 @@ class SelectedReads(AccessCase):
     @classmethod
     def word(cls):
         return "".join(cls.random.choices("aAzZ09-_~é", k=cls.random.randint(1, 6)))
-
-    def keeper(self, *warehouses):
-        name = new_id()
-        self.set_user(name, *({"role": "STOCK", "warehouse": warehouse} for warehouse in warehouses))
-        stubs = Stubs(self.cluster.leader().client_address, token=self.add_token(name))
-        self.addCleanup(stubs.close)
-        return User(stubs)
 
     def check_search(self, user, warehouses, terms, **fields):
         whole = fields.get("whole", False)
@@ -119,6 +170,13 @@ class SelectedReads(AccessCase):
     def test_invalid_requests(self):
         keys = [{"sku": "a"}]
         for method, fields in (
+            ("ListOrders", {"order_ids": [""]}),
+            ("ListOrders", {"order_ids": ["a"] * 1001}),
+            ("ListOrders", {"order_ids": ["a"], "sku": "a"}),
+            ("ListOrders", {"order_ids": ["a"], "page_token": "6f61"}),
+            ("ListOrders", {"order_ids": ["a"], "page_token": "ff0002"}),
+            ("ListTransfers", {"transfer_ids": ["a" * 256]}),
+            ("ListTransfers", {"transfer_ids": ["a"] * 1001}),
             ("SearchSkus", {}),
             ("SearchSkus", {"terms": [""]}),
             ("SearchSkus", {"terms": ["a" * 256]}),

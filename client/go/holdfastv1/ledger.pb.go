@@ -14327,14 +14327,17 @@ func (x *GetTransferResponse) GetAge() *durationpb.Duration {
 }
 
 type ListTransfersRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	PageSize      int32                  `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
-	PageToken     string                 `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	Consistency   Consistency            `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	MinLogIndex   uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
-	Closed        bool                   `protobuf:"varint,4,opt,name=closed,proto3" json:"closed,omitempty"`                        // list the closed transfers instead
-	WithLines     bool                   `protobuf:"varint,5,opt,name=with_lines,json=withLines,proto3" json:"with_lines,omitempty"` // include each transfer's `lines` and `progress`; pages may then be shorter
-	MaxAge        *durationpb.Duration   `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	PageSize    int32                  `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
+	PageToken   string                 `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	Consistency Consistency            `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
+	MinLogIndex uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
+	Closed      bool                   `protobuf:"varint,4,opt,name=closed,proto3" json:"closed,omitempty"`                        // list the closed transfers instead
+	WithLines   bool                   `protobuf:"varint,5,opt,name=with_lines,json=withLines,proto3" json:"with_lines,omitempty"` // include each transfer's `lines` and `progress`; pages may then be shorter
+	// At most 1,000. Only these transfers, in this order; unknown ones are omitted. The request is denied if one is
+	// outside the caller's scope.
+	TransferIds   []string             `protobuf:"bytes,6,rep,name=transfer_ids,json=transferIds,proto3" json:"transfer_ids,omitempty"`
+	MaxAge        *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14409,6 +14412,13 @@ func (x *ListTransfersRequest) GetWithLines() bool {
 		return x.WithLines
 	}
 	return false
+}
+
+func (x *ListTransfersRequest) GetTransferIds() []string {
+	if x != nil {
+		return x.TransferIds
+	}
+	return nil
 }
 
 func (x *ListTransfersRequest) GetMaxAge() *durationpb.Duration {
@@ -16047,11 +16057,14 @@ type ListOrdersRequest struct {
 	// return does not change an order's position. An id that was cancelled before its order arrived can appear anywhere.
 	// After a change of the order retention or a correction of the clock, the sequence is approximate. An order that
 	// closes during pagination is listed last or not at all, even if it was listed before.
-	RecentlyClosed bool                 `protobuf:"varint,9,opt,name=recently_closed,json=recentlyClosed,proto3" json:"recently_closed,omitempty"`
-	MinLogIndex    uint64               `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
-	MaxAge         *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	RecentlyClosed bool `protobuf:"varint,9,opt,name=recently_closed,json=recentlyClosed,proto3" json:"recently_closed,omitempty"`
+	// At most 1,000. Only these orders, in this order; unknown ones are omitted. The request is denied if one is outside
+	// the caller's scope. Excludes the other filters.
+	OrderIds      []string             `protobuf:"bytes,11,rep,name=order_ids,json=orderIds,proto3" json:"order_ids,omitempty"`
+	MinLogIndex   uint64               `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
+	MaxAge        *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListOrdersRequest) Reset() {
@@ -16145,6 +16158,13 @@ func (x *ListOrdersRequest) GetRecentlyClosed() bool {
 		return x.RecentlyClosed
 	}
 	return false
+}
+
+func (x *ListOrdersRequest) GetOrderIds() []string {
+	if x != nil {
+		return x.OrderIds
+	}
+	return nil
 }
 
 func (x *ListOrdersRequest) GetMinLogIndex() uint64 {
@@ -20603,7 +20623,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\btransfer\x18\x02 \x01(\v2\x1d.holdfast.v1.TransferOnItsWayR\btransfer\x12\x1b\n" +
 	"\tlog_index\x18\x03 \x01(\x04R\blogIndex\x12+\n" +
 	"\x03age\x18\n" +
-	" \x01(\v2\x19.google.protobuf.DurationR\x03age\"\x9d\x02\n" +
+	" \x01(\v2\x19.google.protobuf.DurationR\x03age\"\xc0\x02\n" +
 	"\x14ListTransfersRequest\x12\x1b\n" +
 	"\tpage_size\x18\x01 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
@@ -20613,7 +20633,8 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	" \x01(\x04R\vminLogIndex\x12\x16\n" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x1d\n" +
 	"\n" +
-	"with_lines\x18\x05 \x01(\bR\twithLines\x122\n" +
+	"with_lines\x18\x05 \x01(\bR\twithLines\x12!\n" +
+	"\ftransfer_ids\x18\x06 \x03(\tR\vtransferIds\x122\n" +
 	"\amax_age\x18\x1e \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\"\xc6\x01\n" +
 	"\x15ListTransfersResponse\x12;\n" +
 	"\ttransfers\x18\x01 \x03(\v2\x1d.holdfast.v1.TransferOnItsWayR\ttransfers\x12&\n" +
@@ -20789,7 +20810,7 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\x05order\x18\x02 \x01(\v2\x12.holdfast.v1.OrderR\x05order\x12\x1b\n" +
 	"\tlog_index\x18\x03 \x01(\x04R\blogIndex\x12+\n" +
 	"\x03age\x18\n" +
-	" \x01(\v2\x19.google.protobuf.DurationR\x03age\"\xd6\x03\n" +
+	" \x01(\v2\x19.google.protobuf.DurationR\x03age\"\xf3\x03\n" +
 	"\x11ListOrdersRequest\x12\x1b\n" +
 	"\tpage_size\x18\x01 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
@@ -20800,7 +20821,8 @@ const file_holdfast_v1_ledger_proto_rawDesc = "" +
 	"\twarehouse\x18\x06 \x01(\rR\twarehouse\x12A\n" +
 	"\x0eexpires_before\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\rexpiresBefore\x12%\n" +
 	"\x0econfirmed_only\x18\b \x01(\bR\rconfirmedOnly\x12'\n" +
-	"\x0frecently_closed\x18\t \x01(\bR\x0erecentlyClosed\x12\"\n" +
+	"\x0frecently_closed\x18\t \x01(\bR\x0erecentlyClosed\x12\x1b\n" +
+	"\torder_ids\x18\v \x03(\tR\borderIds\x12\"\n" +
 	"\rmin_log_index\x18\n" +
 	" \x01(\x04R\vminLogIndex\x122\n" +
 	"\amax_age\x18\x1e \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\"\xb2\x01\n" +

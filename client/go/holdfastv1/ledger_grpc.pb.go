@@ -267,7 +267,7 @@ type LedgerClient interface {
 	ListCountLines(ctx context.Context, in *ListCountLinesRequest, opts ...grpc.CallOption) (*ListCountLinesResponse, error)
 	// Returns an order and its lines.
 	GetOrder(ctx context.Context, in *GetOrderRequest, opts ...grpc.CallOption) (*GetOrderResponse, error)
-	// Lists orders by state and SKU.
+	// Lists orders by state and SKU, or by their ids.
 	ListOrders(ctx context.Context, in *ListOrdersRequest, opts ...grpc.CallOption) (*ListOrdersResponse, error)
 	// Returns the ledger settings with their defaults and ranges.
 	GetSettings(ctx context.Context, in *GetSettingsRequest, opts ...grpc.CallOption) (*GetSettingsResponse, error)
@@ -1184,7 +1184,7 @@ type LedgerServer interface {
 	ListCountLines(context.Context, *ListCountLinesRequest) (*ListCountLinesResponse, error)
 	// Returns an order and its lines.
 	GetOrder(context.Context, *GetOrderRequest) (*GetOrderResponse, error)
-	// Lists orders by state and SKU.
+	// Lists orders by state and SKU, or by their ids.
 	ListOrders(context.Context, *ListOrdersRequest) (*ListOrdersResponse, error)
 	// Returns the ledger settings with their defaults and ranges.
 	GetSettings(context.Context, *GetSettingsRequest) (*GetSettingsResponse, error)

@@ -178,9 +178,6 @@ typedef struct hf_identity {
 /* Returns true if the caller has the role `availability`, and none that includes `read`. The
  * identity must come from hf_submit_identify. */
 HF_API bool hf_identity_has_only_availability(const hf_identity *identity);
-/* Returns true if the caller may read all SKUs in all warehouses, so that no list omits rows. The
- * identity must come from hf_submit_identify. */
-HF_API bool hf_identity_may_read_all(const hf_identity *identity);
 
 typedef void (*hf_identity_callback)(void *user, hf_identity *identity);
 

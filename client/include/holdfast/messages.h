@@ -1467,6 +1467,10 @@ typedef struct hf_v1_list_transfers_request {
     bool closed; /* list the closed transfers instead */
     uint64_t unused; /* keeps the next members out of an earlier version's padding */
     bool with_lines; /* include each transfer's `lines` and `progress`; pages may then be shorter */
+    size_t transfer_ids_count;
+    /* At most 1,000. Only these transfers, in this order; unknown ones are omitted. The request
+     * is denied if one is outside the caller's scope. */
+    const char *const *transfer_ids;
 } hf_v1_list_transfers_request;
 
 /* Lists transfers in transit, or closed ones, in the order of their ids. */
@@ -1537,9 +1541,13 @@ typedef struct hf_v1_list_orders_request {
      * correction of the clock, the sequence is approximate. An order that closes during
      * pagination is listed last or not at all, even if it was listed before. */
     bool recently_closed;
+    size_t order_ids_count;
+    /* At most 1,000. Only these orders, in this order; unknown ones are omitted. The request is
+     * denied if one is outside the caller's scope. Excludes the other filters. */
+    const char *const *order_ids;
 } hf_v1_list_orders_request;
 
-/* Lists orders by state and SKU. */
+/* Lists orders by state and SKU, or by their ids. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_orders(
     hf_client *client, const hf_v1_list_orders_request *request,
     const hf_call_options *options, hf_v1_list_orders_response **out);

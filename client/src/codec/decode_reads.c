@@ -213,7 +213,6 @@ bool decode_event(hf_event *event, struct bytes message, struct error *error)
 struct identity_reply {
     hf_identity identity;
     bool only_availability;
-    bool may_read_all;
 };
 
 bool hf_identity_has_only_availability(const hf_identity *identity)
@@ -236,24 +235,6 @@ static bool has_only_availability(const Holdfast__V1__IdentifyResponse *message)
     return has_availability;
 }
 
-bool hf_identity_may_read_all(const hf_identity *identity)
-{
-    return identity->verdict == HF_OK && ((const struct identity_reply *)identity)->may_read_all;
-}
-
-static bool may_read_all(const Holdfast__V1__IdentifyResponse *message)
-{
-    for (size_t i = 0; i < message->n_grants; i++) {
-        const Holdfast__V1__Grant *grant = message->grants[i];
-        if (grant->role != HOLDFAST__V1__GRANT__ROLE__AVAILABILITY &&
-            grant->role != HOLDFAST__V1__GRANT__ROLE__BACKUP && grant->sku_prefix[0] == '\0' &&
-            grant->warehouse == 0) {
-            return true;
-        }
-    }
-    return message->user[0] == '\0'; /* access control is off */
-}
-
 static hf_verdict decode_identity(void *object, struct bytes reply, uint32_t attempts,
                                   struct error *error)
 {
@@ -267,7 +248,6 @@ static hf_verdict decode_identity(void *object, struct bytes reply, uint32_t att
     identity->attempts = attempts;
     ((struct identity_reply *)object)->only_availability =
         message != NULL && has_only_availability(message);
-    ((struct identity_reply *)object)->may_read_all = message != NULL && may_read_all(message);
     arena_free(&scratch.arena);
     return identity->verdict;
 }

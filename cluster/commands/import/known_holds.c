@@ -53,27 +53,28 @@ struct search {
 
 /* Returns true if the order originally reserved the file's lines. Later deductions and releases are
  * ignored. */
-static bool has_same_lines(const struct holds_import *run, size_t item, const hf_order *order)
+static bool has_same_lines(const struct holds_import *run, size_t item, const hf_v1_order *order)
 {
     const struct held_order *held = live_order(run, item);
     const hf_line *lines = run->list.lines + held->first_line;
-    bool same = order->line_count == held->line_count;
-    for (size_t i = 0; same && i < order->line_count; i++) {
-        same = strcmp(order->lines[i].sku, lines[i].sku) == 0 &&
-               order->lines[i].warehouse == lines[i].warehouse &&
-               order->lines[i].reserved == lines[i].quantity;
+    bool same = order->lines_count == held->line_count;
+    for (size_t i = 0; same && i < order->lines_count; i++) {
+        same = strcmp(order->lines[i]->sku, lines[i].sku) == 0 &&
+               order->lines[i]->warehouse == lines[i].warehouse &&
+               order->lines[i]->reserved == lines[i].quantity;
     }
     return same;
 }
 
 /* Returns true if the units that the order still holds are exactly the file's lines. */
-static bool has_same_open_lines(const struct holds_import *run, size_t item, const hf_order *order)
+static bool has_same_open_lines(const struct holds_import *run, size_t item,
+                                const hf_v1_order *order)
 {
     const struct held_order *held = live_order(run, item);
     const hf_line *lines = run->list.lines + held->first_line;
     size_t found = 0;
-    for (size_t i = 0; i < order->line_count; i++) {
-        const hf_order_line *line = &order->lines[i];
+    for (size_t i = 0; i < order->lines_count; i++) {
+        const hf_v1_order_line *line = order->lines[i];
         if (line->open == 0) {
             continue;
         }
@@ -87,14 +88,14 @@ static bool has_same_open_lines(const struct holds_import *run, size_t item, con
 }
 
 /* Returns true if the order has a line, of any quantity, for each of the file's lines. */
-static bool has_every_line(const struct holds_import *run, size_t item, const hf_order *order)
+static bool has_every_line(const struct holds_import *run, size_t item, const hf_v1_order *order)
 {
     const struct held_order *held = live_order(run, item);
     const hf_line *lines = run->list.lines + held->first_line;
     size_t found = 0;
-    for (size_t i = 0; i < order->line_count && found < held->line_count; i++) {
-        if (strcmp(order->lines[i].sku, lines[found].sku) == 0 &&
-            order->lines[i].warehouse == lines[found].warehouse) {
+    for (size_t i = 0; i < order->lines_count && found < held->line_count; i++) {
+        if (strcmp(order->lines[i]->sku, lines[found].sku) == 0 &&
+            order->lines[i]->warehouse == lines[found].warehouse) {
             found++; /* both lists are sorted */
         }
     }
@@ -105,21 +106,22 @@ static bool has_every_line(const struct holds_import *run, size_t item, const hf
  * order, or gives a later expiry time that the ledger allows. A duration that is counted from
  * the time of the import, such as --ttl, never extends a hold. */
 static bool would_extend_hold(const struct holds_import *run, const struct held_order *held,
-                              const hf_v1_order *message)
+                              const hf_v1_order *order)
 {
     int64_t now_ms = run->import->now_ms;
     if (held->is_confirmed) {
-        return message->confirmed_at_ms == 0;
+        return order->confirmed_at_ms == 0;
     }
     bool is_allowed = held->allows_backorder || held->end_ms - now_ms <= run->longest_ttl_ms;
-    return is_allowed && held->end_ms > message->expires_at_ms + EXPIRY_TOLERANCE_MS;
+    return is_allowed && held->end_ms > order->expires_at_ms + EXPIRY_TOLERANCE_MS;
 }
 
 /*
  * Returns true if an interrupted import created the order without some of its backordered units.
  * For each line, stores in exported_line.restored how many units the ledger already has.
  */
-static bool is_partly_imported(const struct holds_import *run, size_t item, const hf_order *order)
+static bool is_partly_imported(const struct holds_import *run, size_t item,
+                               const hf_v1_order *order)
 {
     const struct held_order *held = live_order(run, item);
     size_t found = 0;
@@ -133,7 +135,7 @@ static bool is_partly_imported(const struct holds_import *run, size_t item, cons
      */
     for (size_t at = held->first_line; at < held->first_line + held->line_count; at++) {
         const hf_line *wanted = &run->list.lines[at];
-        const hf_order_line *line = found < order->line_count ? &order->lines[found] : NULL;
+        const hf_v1_order_line *line = found < order->lines_count ? order->lines[found] : NULL;
         struct exported_line *exported = &run->list.exported[at];
         bool line_exists = line != NULL && line->warehouse == wanted->warehouse &&
                            strcmp(line->sku, wanted->sku) == 0;
@@ -148,36 +150,35 @@ static bool is_partly_imported(const struct holds_import *run, size_t item, cons
             return false;
         }
     }
-    return found == order->line_count;
+    return found == order->lines_count;
 }
 
-static bool has_freed_units(const hf_order *order)
+static bool has_freed_units(const hf_v1_order *order)
 {
     bool has_freed = false;
-    for (size_t i = 0; i < order->line_count; i++) {
-        has_freed = has_freed || order->lines[i].released + order->lines[i].expired > 0;
+    for (size_t i = 0; i < order->lines_count; i++) {
+        has_freed = has_freed || order->lines[i]->released + order->lines[i]->expired > 0;
     }
     return has_freed;
 }
 
 /* Returns true if the order's hold has ended and can be taken again. A deducted order does not show
  * whether its released units can, so only its expired units count. */
-static bool can_reacquire(const hf_order *order, const hf_v1_order *message)
+static bool can_reacquire(const hf_v1_order *order)
 {
     bool has_units = false;
-    for (size_t i = 0; i < order->line_count; i++) {
-        has_units = has_units || order->state == HF_STATE_RELEASED || order->lines[i].expired > 0;
+    for (size_t i = 0; i < order->lines_count; i++) {
+        has_units = has_units || order->state == HF_STATE_RELEASED || order->lines[i]->expired > 0;
     }
-    return has_units && order->state != HF_STATE_RETURNED && message->replaced_by[0] == '\0';
+    return has_units && order->state != HF_STATE_RETURNED && order->replaced_by[0] == '\0';
 }
 
 /* Classifies an order that --confirm is to confirm. Once confirmed or shipped, it needs nothing
  * more, whether an import or a shop created it. */
 static enum comparison compare_paid_order(const struct holds_import *run, size_t item,
-                                          const hf_order *order, const hf_v1_order *message,
-                                          bool is_imported)
+                                          const hf_v1_order *order, bool is_imported)
 {
-    bool is_confirmed = message->confirmed_at_ms != 0;
+    bool is_confirmed = order->confirmed_at_ms != 0;
     bool has_freed = has_freed_units(order);
     if (live_order(run, item)->unknown_remainder != NULL) {
         /* The refusal asks the user to enter the remainder. An imported order predates it. */
@@ -205,26 +206,25 @@ static bool is_paid_order(const struct holds_import *run, size_t item)
     return run->import->confirm && live_order(run, item)->is_confirmed;
 }
 
-static void classify_order(void *user, size_t item, const hf_order *order,
-                           const hf_v1_order *message)
+static void classify_order(void *user, size_t item, const hf_v1_order *order)
 {
     struct search *search = user;
     const struct holds_import *run = search->run;
     struct existing *existing = &search->existing[item];
-    bool extends_hold = would_extend_hold(run, live_order(run, item), message);
+    bool extends_hold = would_extend_hold(run, live_order(run, item), order);
     bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
     existing->state = order->state;
     if (is_paid_order(run, item)) {
         existing->has_freed_units = has_freed_units(order);
-        existing->can_reacquire = can_reacquire(order, message);
-        existing->comparison = compare_paid_order(run, item, order, message, is_imported);
+        existing->can_reacquire = can_reacquire(order);
+        existing->comparison = compare_paid_order(run, item, order, is_imported);
         return;
     }
     /* An order that is no longer active is refused if no import created it, or if the file would
      * extend its hold. */
     if (order->state != HF_STATE_ACTIVE && (extends_hold || !is_imported)) {
         existing->comparison = EXISTING_CLOSED;
-    } else if (!hold_terms_match(live_order(run, item)->terms, message)) {
+    } else if (!hold_terms_match(live_order(run, item)->terms, order)) {
         existing->comparison = EXISTING_OTHER_TERMS;
     } else if (!has_same_lines(run, item, order)) {
         existing->comparison = EXISTING_OTHER_LINES;

@@ -17,9 +17,8 @@ struct order_search {
     void *user;
     /* Returns the item's order id, which no other item has, or NULL to skip the item. */
     const char *(*id)(const void *user, size_t item);
-    /* Called for each order that exists. Several threads call it concurrently, but at most once per
-     * item. */
-    void (*on_found)(void *user, size_t item, const hf_order *order, const hf_v1_order *message);
+    /* Called for each order that exists. */
+    void (*on_found)(void *user, size_t item, const hf_v1_order *order);
 };
 
 /* Looks up the orders of all items. Returns false after reporting a failed call. */

@@ -13,7 +13,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "cli/listed_ids.h"
+#include "base/limits.h"
+#include "cli/id_lookup.h"
+#include "cli/pages.h"
 #include "commands/import/import.h"
 #include "commands/import/lot_rows.h"
 #include "commands/import/restore.h"
@@ -75,8 +77,7 @@ struct transfer {
 struct transfers_import {
     const struct import *import;
     struct id_table ids;
-    struct buffer transfers;     /* a struct transfer for each id */
-    struct listed_ids listed[2]; /* of the open and the closed transfers */
+    struct buffer transfers; /* a struct transfer for each id */
     /* The transfers before a denied lookup are imported, and the failure is reported afterwards. */
     uint32_t known;
     hf_verdict failure_verdict;
@@ -216,76 +217,90 @@ static void note_existing(struct transfers_import *run, const hf_v1_transfer_on_
     }
 }
 
-/* Returns false after reporting a failed call. */
-static bool list_existing(struct transfers_import *run, bool closed, struct listed_ids *listed)
-{
-    struct cli *cli = run->import->cli;
-    hf_v1_list_transfers_request list = {
-        .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .closed = closed};
-    bool is_read = true;
-    for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
-        hf_v1_list_transfers_response *page;
-        list.page_token = pages.token;
-        hf_verdict verdict =
-            CLI_CALL(cli, hf_v1_list_transfers(cli->client, &list, nullptr, &page));
-        is_read = pages_accept(&pages, verdict, page);
-        if (!is_read) {
-            cli_fail_call(cli, verdict, page->message, nullptr);
-        }
-        for (size_t i = 0; is_read && i < page->count; i++) {
-            note_existing(run, page->items[i], closed);
-            listed_ids_add(listed, page->items[i]->transfer_id);
-        }
-        listed_ids_end_page(listed, &pages);
-    }
-    return is_read;
-}
+struct transfer_search {
+    struct transfers_import *run;
+    bool closed;
+};
 
-/* Sets the presence of a transfer that the list did not cover. Does not report a failure, but
- * stores its message. */
-static hf_verdict get_existing(struct transfers_import *run, uint32_t number, bool closed,
-                               struct error *failure)
+static hf_verdict get_existing(void *user, const char *id, struct error *failure)
 {
-    struct cli *cli = run->import->cli;
-    const char *id = id_table_text(&run->ids, number);
-    if (transfer_at(run, number)->presence != TRANSFER_ABSENT ||
-        listed_ids_cover(&run->listed[closed], id)) {
-        return HF_OK;
-    }
+    const struct transfer_search *search = user;
+    struct cli *cli = search->run->import->cli;
     const hf_v1_get_transfer_request get = {
-        .size = sizeof get, .transfer_id = id, .closed = closed};
+        .size = sizeof get, .transfer_id = id, .closed = search->closed};
     hf_v1_get_transfer_response *reply;
     hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, nullptr, &reply));
     if (verdict < 0) {
         error_set(failure, "%s", reply->message);
     } else if (verdict == HF_OK) {
-        note_existing(run, reply->transfer, closed);
+        note_existing(search->run, reply->transfer, search->closed);
     }
     hf_free(reply);
     return verdict;
 }
 
-/* Sets the presence of the transfers before run->known, which is all unless a lookup fails. The
- * closed transfers are read last, so that one that closes meanwhile is not missed. Returns false
- * after reporting a failed list. */
-static bool find_existing(struct transfers_import *run)
+static hf_verdict list_existing(void *user, const char *const *ids, size_t count,
+                                struct error *failure)
 {
-    run->listed[0] = run->listed[1] = listed_ids_for(run->import->cli, run->ids.count);
-    run->known = run->ids.count;
-    for (int closed = 0; closed < 2; closed++) {
-        if (run->listed[closed].pages_left > 0 &&
-            !list_existing(run, closed, &run->listed[closed])) {
-            return false;
+    const struct transfer_search *search = user;
+    struct cli *cli = search->run->import->cli;
+    hf_v1_list_transfers_request list = {.size = sizeof list,
+                                         .page_size = LIMIT_PAGE_ROWS,
+                                         .closed = search->closed,
+                                         .transfer_ids = ids,
+                                         .transfer_ids_count = count};
+    hf_verdict verdict = HF_OK;
+    for (struct pages pages = pages_of(nullptr, nullptr); pages_next(&pages);) {
+        hf_v1_list_transfers_response *page;
+        list.page_token = pages.token;
+        verdict = CLI_CALL(cli, hf_v1_list_transfers(cli->client, &list, nullptr, &page));
+        if (!pages_accept(&pages, verdict, page)) {
+            error_set(failure, "%s", page->message);
         }
-        for (uint32_t i = 0; i < run->known; i++) {
-            hf_verdict verdict = get_existing(run, i, closed, &run->failure);
-            if (verdict < 0) {
-                run->failure_verdict = verdict;
-                run->known = verdict == HF_DENIED ? i : 0;
-            }
+        for (size_t i = 0; i < page->count; i++) {
+            note_existing(search->run, page->items[i], search->closed);
         }
     }
-    return true;
+    return verdict;
+}
+
+/* Looks up those of the first run->known transfers that have not been found yet. */
+static void find_absent(struct transfers_import *run, bool closed)
+{
+    struct id_table absent = {};
+    for (uint32_t i = 0; i < run->known; i++) {
+        if (transfer_at(run, i)->presence == TRANSFER_ABSENT) {
+            id_table_add(&absent, id_table_bytes(&run->ids, i));
+        }
+    }
+    struct transfer_search search = {run, closed};
+    const struct id_lookup lookup = {.cli = run->import->cli,
+                                     .ids = &absent,
+                                     .user = &search,
+                                     .get = get_existing,
+                                     .list = list_existing,
+                                     .progress = "transfers checked"};
+    uint32_t done;
+    struct error failure;
+    hf_verdict verdict = id_lookup_run(&lookup, &done, &failure);
+    if (verdict != HF_OK) {
+        run->failure_verdict = verdict;
+        run->failure = failure;
+        if (verdict != HF_DENIED ||
+            !id_table_find(&run->ids, id_table_bytes(&absent, done), &run->known)) {
+            run->known = 0;
+        }
+    }
+    id_table_free(&absent);
+}
+
+/* Sets the presence of the transfers before run->known, which is all unless a lookup fails. The
+ * closed transfers are read last, so that one that closes meanwhile is not missed. */
+static void find_existing(struct transfers_import *run)
+{
+    run->known = run->ids.count;
+    find_absent(run, false);
+    find_absent(run, true);
 }
 
 /* Adds a MarkStock for one line of a transfer of damaged or inspection units.
@@ -436,7 +451,8 @@ static bool import_all(struct transfers_import *run)
 
 static void run_import(struct transfers_import *run)
 {
-    bool good = find_existing(run) && import_all(run);
+    find_existing(run);
+    bool good = import_all(run);
     progress_clear();
     if (good && run->failure_verdict < 0) {
         cli_fail_call(run->import->cli, run->failure_verdict, run->failure.text, nullptr);
