@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>holdfast</groupId>
   <artifactId>holdfast-client</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <name>Holdfast client</name>
   <description>Client for Holdfast, a replicated stock ledger, with failover and idempotent retries.</description>
 

@@ -6,7 +6,7 @@
 name: holdfast
 
 x-holdfast: &holdfast
-  image: ${HOLDFAST_IMAGE:-holdfast:0.9.0}
+  image: ${HOLDFAST_IMAGE:-holdfast:0.10.0}
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]

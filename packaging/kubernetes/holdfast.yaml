@@ -85,7 +85,7 @@ spec:
                   matchLabels: {app: holdfast}
       containers:
         - name: holdfastd
-          image: holdfast:0.9.0
+          image: holdfast:0.10.0
           imagePullPolicy: IfNotPresent
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           command: [holdfastd]

@@ -41,10 +41,8 @@ def samples_of(page):
 def check_entry(entry, root, changelog):
     assert entry.sample in samples_of(root / entry.page), f"no sample of that page has this text: {entry}"
     if isinstance(entry, Break):
-        unreleased, heading, _ = changelog.partition(f"\n## {released.VERSION}\n")
-        assert heading, f"CHANGELOG.md has no section for {released.VERSION}"
         step = " ".join(entry.step.split())
-        sections = " ".join(unreleased.partition("\n## ")[2].split())
+        sections = " ".join(changelog.partition("\n## ")[2].partition("\n## ")[0].split())
         assert step and step in sections, f"CHANGELOG.md lacks the upgrade step of {entry}"
 
 

@@ -16,7 +16,7 @@
     <dependency>
       <groupId>holdfast</groupId>
       <artifactId>holdfast-client</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0</version>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
