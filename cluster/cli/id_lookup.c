@@ -22,7 +22,7 @@ hf_verdict id_lookup_run(const struct id_lookup *lookup, uint32_t *done, struct 
                              : lookup->list(lookup->user, ids, count, failure);
         if (verdict == HF_DENIED && count > 1) {
             /* One id is outside the user's scope, or together they have too many lines to check. */
-            per_call = count / 2;
+            per_call = 1;
             verdict = HF_OK;
         } else if (verdict >= HF_OK) {
             *done += count;

@@ -18,8 +18,8 @@ bool ledger_has_previous_rules(struct cli *cli);
  * rules need neither. */
 void request_drop_new_flags(struct cli *cli, hf_request *request);
 
-/* Returns how many of `count` keys one read of lots or history may have. That is 1 if a node may
- * refuse the field `keys`, so the caller must name a single key with the older fields. */
+/* Returns how many of `count` keys or ids one list may be given. That is 1 if a node may refuse
+ * those fields, so the caller must then name a single key with the older fields or methods. */
 size_t keys_per_read(struct cli *cli, size_t count);
 
 #endif

@@ -2,9 +2,9 @@
  * scope_reads.c - checks a read against the caller's scope, which is the set of SKUs and warehouses
  * that the caller has been granted.
  *
- * A list is refused only if its filter lies entirely outside the scope. Otherwise the list is
- * allowed, and the query later omits the rows that the caller may not read. Totals and streams must
- * lie entirely within the scope, because a partial result would look complete.
+ * A list is refused if its filter lies entirely outside the scope. Otherwise the query later omits
+ * the rows that the caller may not read. Totals, streams and lists by ids must lie entirely within
+ * the scope, because a partial result would look complete.
  *
  * proto/methods.toml assigns a rule to each read: `scope = "x"` selects authorize_x in this file.
  * See the table `reads`. The rules named *_rows are for lists.

@@ -207,7 +207,8 @@ static bool read_order(struct page *page, struct bytes id, struct bytes cursor)
     if (!ledger_get_order(page->run->ledger, id, &order, &found, page->run->error)) {
         return false;
     }
-    if (found && visit_order(page, id, &order, cursor)) {
+    /* Each id is already authorized. Unlike visit_order, that admits an order without lines. */
+    if (found && page_pack_row(page, &reply_order(page->run->arena, id, &order)->base, cursor)) {
         for (uint32_t i = 0; i < order.line_count; i++) {
             page->records += 1 + lot_list_page_cost(order.lines[i].lots);
         }

@@ -57,6 +57,8 @@ class ReadsById(ReadCase):
         for order_id, lines in (*((each, large) for each in ids), ("elsewhere", other)):
             self.assertEqual(self.root("Reserve", order_id=order_id, lines=lines).verdict, api.OK)
         self.assertEqual(self.root("Release", order_id=ids[1]).verdict, api.OK)
+        ids.append("cancelled-before-its-order")
+        self.root("Cancel", order_id=ids[-1])
         expected = [self.root("GetOrder", order_id=each).order for each in ids]
         for user in (self.root, self.keeper(5)):
             for page_size, calls in ((1000, 3), (4, 7)):

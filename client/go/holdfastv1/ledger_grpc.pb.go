@@ -257,7 +257,7 @@ type LedgerClient interface {
 	ListPools(ctx context.Context, in *ListPoolsRequest, opts ...grpc.CallOption) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
 	GetTransfer(ctx context.Context, in *GetTransferRequest, opts ...grpc.CallOption) (*GetTransferResponse, error)
-	// Lists transfers in transit, or closed ones, in the order of their ids.
+	// Lists transfers in transit, or closed ones. Without transfer_ids, they are sorted by id.
 	ListTransfers(ctx context.Context, in *ListTransfersRequest, opts ...grpc.CallOption) (*ListTransfersResponse, error)
 	// Returns a count and its progress.
 	GetCount(ctx context.Context, in *GetCountRequest, opts ...grpc.CallOption) (*GetCountResponse, error)
@@ -1174,7 +1174,7 @@ type LedgerServer interface {
 	ListPools(context.Context, *ListPoolsRequest) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
 	GetTransfer(context.Context, *GetTransferRequest) (*GetTransferResponse, error)
-	// Lists transfers in transit, or closed ones, in the order of their ids.
+	// Lists transfers in transit, or closed ones. Without transfer_ids, they are sorted by id.
 	ListTransfers(context.Context, *ListTransfersRequest) (*ListTransfersResponse, error)
 	// Returns a count and its progress.
 	GetCount(context.Context, *GetCountRequest) (*GetCountResponse, error)

@@ -1473,7 +1473,7 @@ typedef struct hf_v1_list_transfers_request {
     const char *const *transfer_ids;
 } hf_v1_list_transfers_request;
 
-/* Lists transfers in transit, or closed ones, in the order of their ids. */
+/* Lists transfers in transit, or closed ones. Without transfer_ids, they are sorted by id. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_transfers(
     hf_client *client, const hf_v1_list_transfers_request *request,
     const hf_call_options *options, hf_v1_list_transfers_response **out);
