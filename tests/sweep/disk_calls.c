@@ -69,6 +69,17 @@ static bool is_on_disk(const char *path)
     return plan != NULL && strncmp(path, root, strlen(root)) == 0 && path[strlen(root)] == '/';
 }
 
+/* A checkpoint is named after a log index, which depends on the entries that timers have added. */
+static void drop_checkpoint_index(char *call)
+{
+    char *name = strstr(call, "/checkpoint.");
+    if (name != nullptr) {
+        char *index = name + strlen("/checkpoint.");
+        const char *rest = index + strspn(index, "0123456789");
+        memmove(index, rest, strlen(rest) + 1);
+    }
+}
+
 static enum fault fault_of(const char *kind, const char *path, off_t offset)
 {
     enum fault fault = is_on_disk(path) ? plan->fault : NONE;
@@ -76,9 +87,11 @@ static enum fault fault_of(const char *kind, const char *path, off_t offset)
         return fault;
     }
     char call[CALL_BYTES];
-    int len = snprintf(call, sizeof call, "%s %.200s", kind, path + strlen(root) + 1);
+    snprintf(call, sizeof call, "%s %.200s", kind, path + strlen(root) + 1);
+    drop_checkpoint_index(call);
     if (fault == TRACE) {
-        snprintf(call + len, sizeof call - (size_t)len, " %lld\n", (long long)offset);
+        size_t len = strlen(call);
+        snprintf(call + len, sizeof call - len, " %lld\n", (long long)offset);
         int fd = open_beside_root("trace", O_WRONLY | O_APPEND);
         if (syscall(SYS_write, fd, call, strlen(call)) < 0) {
             abort();
