@@ -25,7 +25,7 @@ from gateways import Gateway
 
 FIXTURES = SOURCES / "tests" / "fixtures" / "released"
 
-# Answers that were wrong, and their corrections. CHANGELOG.md has a note for each.
+# Answers that were wrong, and their corrections.
 CORRECTED = {
     # Nothing is available in a disabled warehouse.
     "71cdb36": {
