@@ -140,7 +140,9 @@ class Chain(ShopCase):
             lines=[{"sku": "A00", "quantity": 2}],
         )
         self.command("ReceiveTransfer", transferId="long", lines=lines, condition="DAMAGED")
-        self.execute("adjustStock", [level | {"change": 1, "reason": "T"}] * 10001)
+        source = level | {"warehouse": STORE + 1}
+        self.command("AdjustStock", **source, change=10001, reason="T")
+        self.execute("transfer", [{"lines": [source | {"quantity": 1}], "toWarehouse": STORE}] * 10001)
         user.visit("#/transfer/long", "More units of A00 may have arrived damaged")
         user.visit("#/lot/A00/L1", "Up to 3 units of A00 may be in quarantine: only the newest 10,000 changes")
         self.command("MarkStock", **mark, quantity=2)

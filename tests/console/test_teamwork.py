@@ -526,6 +526,9 @@ class UnnamedWarehouse(TeamCase):
             self.preview(user)
         self.apply(ann, "was loaded")
         self.confirm(bob)
+        bob.sees("ann booked +40 of SAMPLE-TEAPOT", "dialog .preview")
+        bob.page.click("dialog .preview .doubts input")
+        self.confirm(bob)
         bob.sees("Refused", "dialog .told")
         self.assertEqual(self.on_hand("SAMPLE-TRAY"), 22)
 
