@@ -31,6 +31,7 @@
 
 #include "base/limits.h"
 #include "cli/completion.h"
+#include "cli/previous_release.h"
 #include "cli/subcommand.h"
 #include "distribution.h"
 #include "histogram.h"
@@ -341,17 +342,19 @@ static uint64_t send_due_calls(struct bench *bench)
 
 static bool set_stock_batch(struct bench *bench, size_t first, size_t count)
 {
-    hf_command *commands = memory_zalloc(count * sizeof *commands);
+    hf_request *requests = memory_alloc(count * sizeof *requests);
     char (*skus)[SKU_BYTES] = memory_alloc(count * sizeof *skus);
     for (size_t i = 0; i < count; i++) {
         format_sku(skus[i], first + i);
-        commands[i].kind = HF_SET_STOCK;
-        commands[i].sku = skus[i];
-        commands[i].quantity = STOCK_UNITS;
+        requests[i] = (hf_request)HF_REQUEST(HF_SET_STOCK);
+        requests[i].command.sku = skus[i];
+        requests[i].command.quantity = STOCK_UNITS;
+        requests[i].reactivate = true;
+        request_drop_new_flags(bench->cli, &requests[i]);
     }
     hf_results *results;
-    hf_verdict verdict =
-        CLI_CALL(bench->cli, hf_execute(bench->cli->client, commands, count, NULL, &results));
+    hf_verdict verdict = CLI_CALL(
+        bench->cli, hf_execute_requests(bench->cli->client, requests, count, NULL, &results));
     if (verdict < 0) {
         cli_fail_call(bench->cli, verdict, results->items[0].message, &results->items[0]);
     } else if (verdict != HF_OK) {
@@ -360,7 +363,7 @@ static bool set_stock_batch(struct bench *bench, size_t first, size_t count)
     }
     bench->setup_log_index = verdict == HF_OK ? results->items[count - 1].log_index : 0;
     hf_free(results);
-    free(commands);
+    free(requests);
     free(skus);
     return verdict == HF_OK;
 }

@@ -11,6 +11,7 @@
  */
 #include <stdlib.h>
 
+#include "cli/previous_release.h"
 #include "commands/orders/order_search.h"
 #include "output/readable.h"
 #include "replay.h"
@@ -148,26 +149,28 @@ static void report_set_failure(struct cli *cli, const char *sku, const hf_result
 static bool set_stock_batch(const struct replay *replay, uint32_t first)
 {
     uint32_t count = batch_size_at(replay, first);
-    hf_command *commands = memory_zalloc(count * sizeof *commands);
+    hf_request *requests = memory_alloc(count * sizeof *requests);
     for (uint32_t i = 0; i < count; i++) {
-        commands[i].kind = HF_SET_STOCK;
-        commands[i].sku = id_table_text(&replay->orders.skus, first + i);
-        commands[i].quantity = replay->stock;
+        requests[i] = (hf_request)HF_REQUEST(HF_SET_STOCK);
+        requests[i].command.sku = id_table_text(&replay->orders.skus, first + i);
+        requests[i].command.quantity = replay->stock;
         /* The expected version is 0, which requires that the stock level does not exist yet. */
-        commands[i].has_expected_version = !replay->overwrite;
+        requests[i].command.has_expected_version = !replay->overwrite;
+        requests[i].reactivate = true;
+        request_drop_new_flags(replay->cli, &requests[i]);
     }
     hf_results *results;
-    hf_verdict verdict = hf_execute(replay->cli->client, commands, count, NULL, &results);
+    hf_verdict verdict = hf_execute_requests(replay->cli->client, requests, count, NULL, &results);
     /* If the call did not succeed, report the first command that has the call's verdict. */
     for (uint32_t i = 0; verdict != HF_OK && i < results->count; i++) {
         if (results->items[i].verdict == verdict) {
             progress_clear();
-            report_set_failure(replay->cli, commands[i].sku, &results->items[i]);
+            report_set_failure(replay->cli, requests[i].command.sku, &results->items[i]);
             break;
         }
     }
     hf_free(results);
-    free(commands);
+    free(requests);
     return verdict == HF_OK;
 }
 

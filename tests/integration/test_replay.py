@@ -120,6 +120,21 @@ class MadeOrders(ReplayCase):
         self.assertEqual(again.returncode, 1, again.stdout)
         self.assertIn("replayed", again.stderr)
 
+    def test_replay_and_bench_reactivate_the_stock_levels_that_they_set(self):
+        cluster = self.fresh_cluster()
+
+        def run(*arguments):
+            done = harness.holdfast(*arguments, endpoints=cluster.endpoints)
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+        for sku in ("old", "bench-0000001"):
+            run("stock", "set", sku, "1")
+            run("stock", "retire", sku)
+        path = WORK.new("replay") / "orders.csv"
+        path.write_text("invoice,stock_code,quantity\n1,new,1\n2,old,1\n")
+        self.assertEqual(self.replay(cluster, path, 5, "--overwrite")["granted"], 2)
+        run("bench", "--skus", "1", "--clients", "1", "--duration", "1s", "--rate", "5", "--workload", "checkout")
+
     def test_several_stocks_and_batches(self):
         table = orders.made_rows(seed=17, orders=400, skus=60)
         path = WORK.new("replay") / "orders.csv"
