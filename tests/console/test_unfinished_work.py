@@ -182,7 +182,7 @@ class Messages(TeamCase):
         adjust = {"sku": self.sku, "reason": "CHECKED"}
         for method, request, ending in (
             ("DeductNow", {"orderId": self.tag, "lines": self.lines(1)}, "close to expiry"),
-            ("AdjustStock", {**adjust, "change": 1, "lots": [{"lot": "l1"}]}, "use that name"),
+            ("AdjustStock", {**adjust, "change": 1, "lots": [{"lot": "l1"}]}, "under Lots first"),
         ):
             for is_batch in (False, True):
                 arguments = json.dumps([[{"method": method, "request": request}], is_batch, ""])
