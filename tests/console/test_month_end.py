@@ -149,6 +149,7 @@ class Workbooks(Reports):
         paths.append(self.download("Workbook"))
         self.user.select("days", "Now", "main")
         self.user.sees("The total on hand is 122,211.04")
+        self.user.select("warehouse", "All warehouses", "main")
         self.holdfast("order", "sell", "out", *(f"{sku}=1000" for sku in FRAGILE_SKUS))
         for address, words in (("reports/rates", "00123"), ("changes", "00123")):
             self.user.visit(f"#/{address}", words)
