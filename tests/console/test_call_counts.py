@@ -111,7 +111,7 @@ class CallCounts(TeamCase):
             rows = self.ann.page.tab.evaluate(
                 """async (lines) => {
                   const {previewCountedLots} = await import('/console/lots/counts.js');
-                  return (await previewCountedLots(lines, 1)).map(({changes}) => changes[0][0][0]);
+                  return (await previewCountedLots(lines, 1, new Map())).map(({changes}) => changes[0][0][0]);
                 }""",
                 lines,
             )
