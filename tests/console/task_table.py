@@ -147,8 +147,13 @@ class TaskCase(TeamCase):
         for method, request in task.given:
             terms = {"channel": self.channel} if method in ("Reserve", "DeductNow") else {}
             self.command(method, **self.filled(request), **terms)
-        if OPENED in task.given:
-            self.addCleanup(self.call, "CancelCount", countId=self.tag, requestId=f"end-{self.tag}")
+        self.addCleanup(self.cancel_open_counts)
+
+    def cancel_open_counts(self) -> None:
+        """An open count would add a question to later tasks."""
+        for count in self.call("ListCounts", pageSize=1000).get("counts", []):
+            if count["state"] == "OPEN":
+                self.command("CancelCount", countId=count["countId"])
 
     def is_offered(self, user: User, task: Task) -> bool:
         """Opens the task's page."""
