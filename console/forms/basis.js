@@ -121,29 +121,14 @@ function mayRepeat({ source, orderId, transferId }, row) {
   return !isOfAnother && takenBy(row)[source] > 0;
 }
 
-/** The operations that a stock level has had. This spares searching its sales for each of the others. @param {Key} key @param {string} since */
-async function opsSince({ sku, warehouse }, since) {
-  /** @type {{rows: import('../messages.d.ts').StockMovements[]}} */
-  const sums = await readAll("SumHistory", "stocks", { sku, warehouse, since }, 1);
-  return LEVEL_OPS.filter((op) => sums.rows[0]?.kinds.some((kind) => kind.op === op));
-}
-
-/** Reads by operation, so that sales do not count toward the limit. @param {Booking} booking @param {string[]} ops @param {string} since */
-async function rowsOfLevel(booking, ops, since) {
+/** Reads by operation, so that sales do not count toward the limit. @param {Booking} booking @param {string} since */
+async function rowsOfLevel(booking, since) {
   const request = { sku: booking.sku, warehouse: booking.warehouse, since, count: MAX_PAGES * MAX_PAGE_SIZE };
-  const lists = await Promise.all(ops.map((op) => readLevelHistory({ ...request, op })));
+  const lists = await Promise.all(LEVEL_OPS.map((op) => readLevelHistory({ ...request, op })));
   return {
     rows: lists.flatMap(({ rows }) => rows).filter((row) => mayRepeat(booking, row)),
     isPartial: lists.some(({ isPartial }) => isPartial),
   };
-}
-
-/** With many stock levels, the merged lists of all operations take fewer calls than their sums. @param {Booking[]} bookings @param {string} since */
-function rowsOfLevels(bookings, since) {
-  const areFew = bookings.length < LEVEL_OPS.length;
-  return Promise.all(
-    bookings.map(async (each) => rowsOfLevel(each, areFew ? await opsSince(each, since) : LEVEL_OPS, since)),
-  );
 }
 
 /** The order's own shipments or returns of these SKUs, in any warehouse. @param {Booking[]} bookings of one order @param {string} since */
@@ -163,7 +148,7 @@ async function bookedSince(bookings, openedAt) {
   const levels = await levelsNow(bookings);
   const lists = bookings[0].orderId === undefined ? [] : [await unlessDenied(rowsOfOrder(bookings, since))];
   const changed = bookings.filter((_, i) => Date.parse(levels[i]?.updatedAt ?? "") >= openedAt);
-  lists.push(...(await rowsOfLevels(changed, since)));
+  lists.push(...(await Promise.all(changed.map((each) => rowsOfLevel(each, since)))));
   return { rows: lists.flatMap((list) => list?.rows ?? []), isPartial: lists.some((list) => list?.isPartial) };
 }
 

@@ -525,6 +525,7 @@ class UnnamedWarehouse(TeamCase):
             user.start("#/overview", "Load sample data")
             self.preview(user)
         self.apply(ann, "was loaded")
+        bob.page.tab.route("**/SumHistory", lambda route: route.abort())  # as when the node's large reads are busy
         self.confirm(bob)
         bob.sees("ann booked +40 of SAMPLE-TEAPOT", "dialog .preview")
         bob.page.click("dialog .preview .doubts input")
