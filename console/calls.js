@@ -20,10 +20,11 @@ const NEVER = new Promise(() => {});
 /** No verdict came. `code` is Connect's, or 'unreachable': no node has answered. */
 export class CallError extends Error {
   /** @param {string} code @param {string} message @param {boolean} isNodes the node itself says so, and nobody on the way */
-  constructor(code, message, isNodes) {
+  constructor(code, message, isNodes, retryAfterMs = 0) {
     super(message);
     this.code = code;
     this.isNodes = isNodes;
+    this.retryAfterMs = retryAfterMs;
   }
 
   /** Surely nothing was executed: the rule of ledger.proto. */
@@ -62,8 +63,9 @@ const causeIn = (message) => plainMessage(message).replace(/[;:] nothing was exe
  * @param {unknown} body
  */
 export function failureOf(response, body) {
+  const retryAfterMs = Number(response.headers.get('retry-after')) * 1000;
   return isFailure(body)
-    ? new CallError(body.code, causeIn(body.message || body.code), response.headers.has('holdfast-node'))
+    ? new CallError(body.code, causeIn(body.message || body.code), response.headers.has('holdfast-node'), retryAfterMs)
     : new CallError('unknown', `a proxy returned HTTP status ${response.status}`, false);
 }
 
@@ -126,6 +128,21 @@ function catchUp({ logIndex }) {
   changedAt = Number(logIndex) > Number(changedAt) ? logIndex : changedAt;
 }
 
+/** A read that exceeds a rate limit is retried until its timeout. @param {string} method @param {object} request @param {number} timeoutMs @param {AbortSignal} [signal] */
+async function readWithinLimits(method, request, timeoutMs, signal) {
+  const until = Date.now() + timeoutMs;
+  for (;;) {
+    try {
+      return await call(`Ledger/${method}`, request, timeoutMs, signal);
+    } catch (error) {
+      if (!(error instanceof CallError && error.retryAfterMs > 0 && Date.now() + error.retryAfterMs < until)) {
+        throw error;
+      }
+      await pause(error.retryAfterMs);
+    }
+  }
+}
+
 /**
  * What this node has applied, no older than this tab's own changes. Such an answer needs no leader: the console goes on to show what there is
  * while nothing can be changed.
@@ -137,7 +154,7 @@ function catchUp({ logIndex }) {
  * @returns {Promise<Response>}
  */
 export function read(method, request, signal, timeoutMs = READ_TIMEOUT_MS) {
-  return call(`Ledger/${method}`, { minLogIndex: changedAt, ...request, consistency: 'STALE' }, timeoutMs, signal);
+  return readWithinLimits(method, { minLogIndex: changedAt, ...request, consistency: 'STALE' }, timeoutMs, signal);
 }
 
 /**
@@ -148,7 +165,7 @@ export function read(method, request, signal, timeoutMs = READ_TIMEOUT_MS) {
  * @returns {Promise<Response>}
  */
 export async function readNow(method, request) {
-  const reply = await call(`Ledger/${method}`, request, READ_TIMEOUT_MS);
+  const reply = await readWithinLimits(method, request, READ_TIMEOUT_MS);
   catchUp(reply);
   return reply;
 }

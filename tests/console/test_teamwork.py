@@ -153,6 +153,23 @@ class BusySku(TaskCase):
                 stop.set()
         self.assertEqual(self.on_hand(), 100000 + 3 + 2 - 2 - selling.result())
 
+    def start_adjustment(self, user: User) -> None:
+        self.stock(100000)
+        user.visit(self.filled(TASKS["adjustStock"].address), TASKS["adjustStock"].button)
+        self.fill_form(user, TASKS["adjustStock"])
+
+    def test_a_user_with_a_rate_limit_adjusts_it(self) -> None:
+        eve = self.user("eve")
+        self.addCleanup(self.users.pop("eve").page.close)  # the browser logs each refused call as an error
+        limit = {"method": "ListHistory", "perSecond": 3}
+        self.command("SetUser", user="eve", grants=[{"role": "STOCK"}], limits=[limit])
+        self.start_adjustment(eve)
+        self.sell(1)
+        self.preview(eve)
+        self.apply(eve)
+        self.assertEqual(self.on_hand(), 100002)
+        self.assertEqual({"status of 429" in each for each in eve.page.complaints}, {True})
+
 
 class Counts(TeamCase):
     def open_count(self, on_hand: int, *users: User) -> None:
