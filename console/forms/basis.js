@@ -201,6 +201,7 @@ export async function overlapsOf(plan, data) {
     causes: [
       ...rows.map((row) => `booked ${keyText(row)}\n${row.actor}`),
       ...pending.map((waiting) => `pending ${keyText(waiting)}\n${waiting.actor}`),
+      ...(isPartial ? ["partial"] : []),
     ],
   };
 }

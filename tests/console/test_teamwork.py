@@ -170,6 +170,21 @@ class BusySku(TaskCase):
         self.assertEqual(self.on_hand(), 100002)
         self.assertEqual({"status of 429" in each for each in eve.page.complaints}, {True})
 
+    def test_more_bookings_after_the_preview_than_can_be_checked_cause_a_question(self) -> None:
+        ann = self.user("ann")
+        self.start_adjustment(ann)
+        self.preview(ann)
+        for batch in range(21):
+            loss = {"sku": self.sku, "change": -1, "reason": "LOSS"}
+            commands = [{"adjustStock": {**loss, "requestId": f"{self.tag}-{batch}-{i}"}} for i in range(1000)]
+            self.call("Execute", commands=commands)
+        self.confirm(ann)
+        ann.sees("Too much was booked", "dialog .doubts")
+        self.assertEqual(self.on_hand(), 79000)
+        ann.tick("dialog [name=isChecked]")
+        self.apply(ann)
+        self.assertEqual(self.on_hand(), 79003)
+
 
 class Counts(TeamCase):
     def open_count(self, on_hand: int, *users: User) -> None:
