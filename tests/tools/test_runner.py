@@ -33,6 +33,10 @@ class Plan(unittest.TestCase):
         tests = [sample("parser", "asan")]
         self.assertEqual(plan.gate(tests, []), (tests, []))
 
+    def test_browsers_are_split_from_the_other_tests(self):
+        tests = [sample("page", "console", "integration"), sample("types", "console"), sample("cli", "integration")]
+        self.assertEqual(plan.split_browsers(tests), (tests[:1], tests[1:]))
+
     def test_every_test_is_in_exactly_one_part_of_each_build(self):
         suites = {suite for part in plan.PARTS.values() for suite in part.suites} | {"full", "a new suite"}
         tests = [sample(" ".join(pair), *pair) for pair in itertools.combinations_with_replacement(suites - {"*"}, 2)]

@@ -95,6 +95,12 @@ def gate(plain: Sequence[Test], sanitized: Sequence[Test]) -> tuple[list[Test], 
     return [test for test in plain if "full" not in test.suites and test.name not in names], under_asan
 
 
+def split_browsers(tests: Sequence[Test]) -> tuple[list[Test], list[Test]]:
+    """Returns the tests that start a browser, and the others."""
+    browsers = [test for test in tests if {"console", "integration"} <= test.suites]
+    return browsers, [test for test in tests if test not in browsers]
+
+
 def listed_in(file: str, tests: Sequence[Test]) -> list[Test]:
     names = {line for line in (SOURCES / file).read_text().splitlines() if line and not line.startswith("#")}
     if unknown := names - {test.name for test in tests}:
