@@ -9,6 +9,8 @@ import tempfile
 import unittest
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
+# The interpreter itself, because a launcher such as pyenv's needs the PATH that one test empties.
+PYTHON = subprocess.check_output(["python3.15", "-c", "import sys; print(sys.executable)"], text=True).strip()
 MISTAKES = {
     "tests/new.c": (
         "#include <stdlib.h>\nint f(char *s){return atoi(s);}\n",
@@ -41,7 +43,7 @@ class Lint(unittest.TestCase):
     def lint(self, *arguments, **variables):
         """Returns the exit code and the names of the checks that failed."""
         environment = os.environ | {"HOLDFAST_BUILD": "build"} | variables
-        command = [shutil.which("python3.15"), "-B", SOURCES / "tools/lint/lint.py", *arguments]
+        command = [PYTHON, "-B", SOURCES / "tools/lint/lint.py", *arguments]
         run = subprocess.run(command, cwd=self.root, env=environment, stdout=subprocess.PIPE, text=True, check=False)
         self.output = run.stdout
         return run.returncode, [line.split()[0] for line in run.stdout.splitlines() if line.endswith("  FAILED")]
