@@ -16,7 +16,7 @@
 #include "memory_store.h"
 #include "records/key.h"
 
-enum { COMMANDS = 1000, SKUS = 4, MAX_LEVELS = 256, UNUSED_WAREHOUSE = 77 };
+enum { COMMANDS = 1000, SKUS = 4, MAX_LEVELS = 4096, UNUSED_WAREHOUSE = 77 };
 
 static uint64_t seed_count = 40;
 /* What happened after the retirement, in all worlds. */
