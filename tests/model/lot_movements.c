@@ -54,15 +54,23 @@ static struct lot_balance moved_balance(const struct shelf *shelf, const struct 
             lesser(outcome->time_ms, balance.quantity != 0 ? balance.arrived_ms : INT64_MAX);
     }
     balance.deficit -= repaid;
-    balance.has_guessed_marks &= balance.marked != 0 || balance.unsettled_marks != 0;
+    balance.has_guessed_marks &=
+        (balance.marked | balance.unsettled_marks | balance.owed_marks) != 0;
     balance.has_guessed_marks |= change.is_assumed != 0 && change.marked != 0;
+    int64_t added = were_marks_seen(shelf, booking, outcome) ? 0 : greater(change.marked, 0);
     if (outcome->time_ms <= lesser(balance.unsettled_ms, shelf->now_ms - 1)) {
+        int64_t owed = balance.owed_marks;
         balance.marked += balance.unsettled_marks;
         balance.unsettled_marks = 0;
+        balance.owed_marks = greater(owed - added, 0);
+        added = greater(added - owed, 0);
     }
-    balance.marked +=
-        change.marked > 0 && were_marks_seen(shelf, booking, outcome) ? 0 : change.marked;
+    balance.marked += added + lesser(change.marked, 0);
     lots_set_quantity(&balance, balance.quantity + units - repaid, shelf->now_ms);
+    if (shelf->version >= 8) {
+        balance.owed_marks = within_limit(balance.owed_marks - lesser(balance.unsettled_marks, 0));
+        balance.unsettled_marks = greater(balance.unsettled_marks, 0);
+    }
     return balance;
 }
 

@@ -133,7 +133,8 @@ struct shelf lots_load(const struct model *model, struct level level, struct byt
 {
     struct shelf shelf = {.level = level,
                           .stock = state_record(model, level.sku, level.warehouse),
-                          .now_ms = model->time_ms};
+                          .now_ms = model->time_ms,
+                          .version = model_version(model)};
     struct lot_units other;
     for (uint32_t i = 0; i < model->stocked_lots.count; i++) {
         const struct stocked_lot *stocked = &model->stocked_lots.items[i];
@@ -197,7 +198,7 @@ void lots_store_balance(struct model *model, struct level level, const struct lo
     *stocked = (struct stocked_lot){state_text(model, level.sku), level.warehouse, lot->balance};
     stocked->balance.lot = state_text(model, lot->id);
     stocked->balance.deficit_ms *= lot->balance.deficit != 0;
-    stocked->balance.unsettled_ms *= lot->balance.unsettled_marks != 0;
+    stocked->balance.unsettled_ms *= (lot->balance.unsettled_marks | lot->balance.owed_marks) != 0;
 }
 
 void lots_store_records(struct model *model, const struct shelf *shelf)
@@ -244,8 +245,8 @@ int64_t lots_units_before(const struct lot_balance *balance, struct bytes later)
 
 int64_t lots_unmarked_before(const struct lot_balance *balance, struct bytes later)
 {
-    int64_t marks =
-        balance->marked + balance->unsettled_marks - lots_item(later, balance->lot).marked;
+    int64_t marks = balance->marked + balance->unsettled_marks - balance->owed_marks -
+                    lots_item(later, balance->lot).marked;
     return greater(lots_units_before(balance, later) - greater(marks, 0), 0);
 }
 

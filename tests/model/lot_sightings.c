@@ -328,6 +328,11 @@ void lots_observe(struct model *model, const struct ledger_command *command, str
             lot->balance.marked -=
                 lesser(before.marked, lots_item(sighting->lost_marks, lot->id).quantity);
             lots_set_quantity(&lot->balance, stated_quantity(lot, sighting), model->time_ms);
+            if (lot->balance.unsettled_marks > 0) {
+                int64_t net = lot->balance.unsettled_marks - lot->balance.owed_marks;
+                lot->balance.unsettled_marks = greater(net, 0);
+                lot->balance.owed_marks = greater(-net, 0);
+            }
             lots_store_balance(model, level, lot);
             observed->lossy_lot_observations += lot->has_lost_deficit;
             is_lossy = is_lossy || before.stated_ms < observed->lots_ms ||

@@ -80,6 +80,7 @@ struct shelf {
     struct level level;
     struct stock_record stock;
     int64_t now_ms;
+    unsigned version;
     ARRAY_OF(struct lot) lots; /* earliest expiry first */
 };
 

@@ -204,8 +204,9 @@ static void write_balance(const struct ledger *ledger, struct buffer *out,
     balance.deficit_ms =
         balance.deficit != 0 ? time_to_stored(&ledger->times, balance.deficit_ms) : 0;
     balance.stated_ms = time_to_stored(&ledger->times, balance.stated_ms);
-    balance.unsettled_ms =
-        balance.unsettled_marks != 0 ? time_to_stored(&ledger->times, balance.unsettled_ms) : 0;
+    balance.unsettled_ms = lot_has_unsettled_marks(&balance)
+                               ? time_to_stored(&ledger->times, balance.unsettled_ms)
+                               : 0;
     balance.arrived_ms = time_to_stored(&ledger->times, balance.arrived_ms);
     lot_balance_write(out, &balance);
 }

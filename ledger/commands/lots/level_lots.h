@@ -87,6 +87,11 @@ static inline bool lot_was_blocked_since(const struct ledger *ledger, const stru
     return lot_is_blocked(ledger, lots, lot) || lot->record.unblocked_ms > time_ms;
 }
 
+static inline bool lot_has_unsettled_marks(const struct lot_balance *balance)
+{
+    return balance->unsettled_marks != 0 || balance->owed_marks != 0;
+}
+
 /* Adds unsettled_marks back to `marked`. unsettled_marks is the amount that lot_balance_add cut off
  * to keep `marked` between 0 and the quantity. `marked` may leave that range again, so call
  * lot_balance_add afterwards. */

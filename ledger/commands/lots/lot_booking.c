@@ -87,16 +87,24 @@ static struct lot_balance balance_after(struct ledger *ledger, const struct post
             balance.arrived_ms = movement->time_ms;
         }
     }
-    if (balance.marked == 0 && balance.unsettled_marks == 0) {
+    if (balance.marked == 0 && !lot_has_unsettled_marks(&balance)) {
         balance.has_guessed_marks = 0;
     }
+    int64_t marks = were_marks_observed_later(&lots->level->record, plan)
+                        ? smaller(change->marked, 0)
+                        : change->marked;
     if (movement->is_late && movement->time_ms <= balance.unsettled_ms) {
+        int64_t cancelled = clamp(marks, 0, balance.owed_marks);
+        marks -= cancelled;
+        balance.owed_marks -= cancelled;
         lot_balance_settle_marks(&balance);
     }
-    balance.marked += were_marks_observed_later(&lots->level->record, plan)
-                          ? smaller(change->marked, 0)
-                          : change->marked;
+    balance.marked += marks;
     lot_balance_add(&balance, units, ledger_now_ms(ledger));
+    if (balance.unsettled_marks < 0 && ledger_has(ledger, FEATURE_OWED_MARKS)) {
+        balance.owed_marks = smaller(balance.owed_marks - balance.unsettled_marks, LIMIT_QUANTITY);
+        balance.unsettled_marks = 0;
+    }
     return balance;
 }
 

@@ -256,6 +256,10 @@ static bool apply_lot_plan(const struct ledger *ledger, struct level_lot *lot, i
     lot->balance.marked = larger(before.marked - lot->missing_marks, 0);
     lot->balance.stated_ms = stated_ms;
     lot_balance_add(&lot->balance, lot->planned - before.quantity, ledger_now_ms(ledger));
+    /* missing_marks is net of the owed marks, so these must not come back with a late arrival. */
+    int64_t cancelled = clamp(lot->balance.unsettled_marks, 0, lot->balance.owed_marks);
+    lot->balance.unsettled_marks -= cancelled;
+    lot->balance.owed_marks -= cancelled;
     lot->is_balance_changed = true;
     return before.stated_ms < previous_observation_ms || before.deficit != lot->balance.deficit ||
            before.marked != lot->balance.marked;

@@ -127,8 +127,8 @@ int64_t lot_units_before(struct later_movements *later, const struct lot_balance
 int64_t lot_unmarked_before(struct later_movements *later, const struct lot_balance *balance)
 {
     int64_t units = lot_units_before(later, balance);
-    int64_t marked =
-        balance->marked + balance->unsettled_marks - later_change_of(later, balance->lot).marked;
+    int64_t marked = balance->marked + balance->unsettled_marks - balance->owed_marks -
+                     later_change_of(later, balance->lot).marked;
     return units - clamp(marked, 0, units);
 }
 

@@ -32,14 +32,14 @@ static void write_blocked_times(struct buffer *out, const struct ledger *ledger,
                                 const struct lot_units *change, int64_t time_ms)
 {
     const struct lot_record *record = &lot->record;
-    const struct lot_fact fact = {
-        .kind = LOT_FACT_BLOCKED,
-        .lot = lot_fact_tag(change->lot),
-        .quantity = change->quantity,
-        .marked = change->marked,
-        .stated_ms = larger(lot->balance.stated_ms - time_ms + 1, 0),
-        .is_uncertain = (lot->balance.unsettled_marks | lot->balance.has_guessed_marks) != 0 ||
-                        time_ms < record->forgotten_until_ms};
+    const struct lot_fact fact = {.kind = LOT_FACT_BLOCKED,
+                                  .lot = lot_fact_tag(change->lot),
+                                  .quantity = change->quantity,
+                                  .marked = change->marked,
+                                  .stated_ms = larger(lot->balance.stated_ms - time_ms + 1, 0),
+                                  .is_uncertain = lot_has_unsettled_marks(&lot->balance) ||
+                                                  lot->balance.has_guessed_marks != 0 ||
+                                                  time_ms < record->forgotten_until_ms};
     if (record->earlier_recalled_ms != 0) {
         write_blocked_time(out, fact, time_ms, record->earlier_recalled_ms,
                            record->earlier_unblocked_ms);

@@ -117,6 +117,10 @@ struct lot_balance {
     int64_t unsettled_marks;
     int64_t unsettled_ms;
     int64_t has_guessed_marks; /* 1 if `marked` depends on lots that the ledger had to guess */
+    /* Replaces a negative unsettled_marks from FEATURE_OWED_MARKS on. It cancels a movement's
+     * marks only if they are backdated to unsettled_ms or earlier. Observations subtract it from
+     * all marks of the lot. */
+    int64_t owed_marks;
 };
 
 /* A LOT_TABLE record lists the balances in which `quantity` or `pinned` is nonzero. An EMPTY_LOT

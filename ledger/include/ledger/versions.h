@@ -189,6 +189,9 @@ enum ledger_feature {
      * - Units that were discarded on arrival or lost in transit dropped their occurred_at.
      * - A LOST row did not record whether its units came from outside. */
     FEATURE_REPORT_TIMES = 8,
+    /* If a movement removed more marks from a lot than it had, a later backdated movement or undo
+     * could take the difference from the lot's newer marks. */
+    FEATURE_OWED_MARKS = 8,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

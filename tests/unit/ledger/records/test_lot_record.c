@@ -18,7 +18,8 @@ static void every_member_is_decoded(void **state)
                                   .deficit_ms = 5,
                                   .stated_ms = 6,
                                   .arrived_ms = 7,
-                                  .has_guessed_marks = 1};
+                                  .has_guessed_marks = 1,
+                                  .owed_marks = 8};
     struct lot_units units = {TEXT("L"), TEXT("A"), UINT32_MAX, -LIMIT_QUANTITY, -3, 4, 5, 6,
                               7,         1,         8};
     struct lot_record decoded_lot;

@@ -3,6 +3,17 @@
 
 #include "fixture.h"
 
+/* Two marks leave lot X, which is not known to have any. */
+#define TWO_OWED                                                                                   \
+    "set A 6 lot=X:1 lot=Y:5 => OK ...\n"                                                          \
+    "wait 2h\n"                                                                                    \
+    "mark A 2 as=damaged => OK ...\n"                                                              \
+    "mark A 2 from=damaged as=sellable lot=X force => OK ...\n"                                    \
+    "wait 1h\n"
+#define MARK_AND_LATE_DELIVERY                                                                     \
+    "mark A 1 as=damaged lot=X => OK ...\n"                                                        \
+    "adjust A +2 lot=X occurred=-2h => OK ...\n"
+
 static const struct fixture_case cases[] = {
     {"Cancel keeps the shipped units, whatever closed the order",
      "set A 20 => OK 20/0 v1\n"
@@ -268,6 +279,27 @@ static const struct fixture_case cases[] = {
                                          "receive po => OK\n"
                                          "raise 8 => OK\n"
                                          "ship po A=50 to=1 outside => ALREADY_EXISTS\n"},
+    {"owed marks cancel only late marks",
+     TWO_OWED MARK_AND_LATE_DELIVERY "lots A => X=3!1 Y=5\n"
+                                     "mark A 1 as=damaged lot=X force occurred=-2h => OK ...\n"
+                                     "lots A => X=3!1 Y=5\n"
+                                     "mark A 2 as=damaged lot=X force occurred=-2h => OK ...\n"
+                                     "lots A => X=3!2 Y=5\n"},
+    {"they do not cancel a new mark that precedes its late delivery",
+     TWO_OWED "mark A 3 as=damaged lot=X force => OK ...\n"
+              "adjust A +2 lot=X occurred=-10m => OK ...\n"
+              "lots A => X=3!3 Y=5\n"},
+    {"a new mark that a count did not find stays removed",
+     TWO_OWED "mark A 1 as=damaged lot=X => OK ...\n"
+              "mark A 1 as=damaged lot=Y => OK ...\n"
+              "wait 2h\n"
+              "set A 5 lot=X:0 lot=Y:5 as-of=-30m => OK ...\n"
+              "mark A 1 from=damaged discard occurred=-1h force => OK ...\n"
+              "adjust A +2 lot=X occurred=-10m => OK ...\n"
+              "lots A => X=2 Y=5\n"},
+    {"at version 7 they cancel new marks",
+     "version 1\n"
+     "raise 7 => OK\n" TWO_OWED MARK_AND_LATE_DELIVERY "lots A => X=3 Y=5\n"},
     {"a new lot may not differ from a recalled one only in separators",
      "set A 5 lot=AB-123:5 => OK ...\n"
      "block A AB-123 => OK ...\n"
