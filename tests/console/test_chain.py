@@ -51,6 +51,20 @@ class Chain(ShopCase):
         for _ in range(count):
             self.user.page.tab.wait_for_event("response", lambda reply: reply.url.endswith("/GetReport"))
 
+    def set_visibility(self, state):
+        self.user.page.run(
+            f"Object.defineProperty(document, 'visibilityState', {{value: {state!r}, configurable: true}});"
+            "document.dispatchEvent(new Event('visibilitychange'))"
+        )
+
+    def leave_for_a_minute(self):
+        """A hidden page starts no refresh. One that spanned the skipped minute would count as slow, and rest."""
+        self.set_visibility("hidden")
+        self.user.page.settled(
+            "{ const now = performance.now.bind(performance); performance.now = () => now() + 60000 }"
+        )
+        self.set_visibility("visible")
+
     def test_the_overview_finds_the_work_of_its_store(self):
         user = self.open_chain(ADMIN)
         self.confirm_orders("other", 101, 1)
@@ -94,7 +108,7 @@ class Chain(ShopCase):
         self.await_reports(2)
         self.assertEqual([len(self.calls[method]) for method in LISTS], [2, 2, 1, 1, 1])
         self.assertIn("expiresBefore", self.calls["ListLotStock"][0])
-        user.page.run("{ const now = performance.now.bind(performance); performance.now = () => now() + 60000 }; 0")
+        self.leave_for_a_minute()
         user.sees("Orders to ship 1", timeout=30)
         self.confirm_orders("later", 1, STORE)
         user.press("Expect delivery")
