@@ -99,14 +99,24 @@ static int64_t change_of_added_units(struct model *model, const struct booking *
     if (is_net) {
         int64_t marks = -later.damaged - later.inspection;
         int64_t marks_before = marks;
+        int64_t assumed = 0;
         const struct balance unmoved = balance_of(&now);
         for (int i = 0; i < MARKS; i++) {
             marks_before += unmoved.marks[i] - greater(unmoved.observed.marks[i].assumed, 0);
-            marks += balance->marks[i] - greater(balance->observed.marks[i].assumed, 0);
+            marks += balance->marks[i];
+            if (model_version(model) >= 8) {
+                assumed += greater(unmoved.observed.marks[i].assumed, 0);
+            } else {
+                marks -= greater(balance->observed.marks[i].assumed, 0);
+            }
         }
-        int64_t overlap = now.observed.overlap_units -
-                          lots_overlap(&shelf, stock_basis_ms(&now), later.lots, marks_before);
-        FOR_EACH_LOT (change, booking->by.lots) {
+        marks -= outcome->effect.was_seen ? 0 : booking->by.damaged + booking->by.inspection;
+        int64_t least = lots_overlap(&shelf, stock_basis_ms(&now), later.lots, marks_before);
+        int64_t most =
+            lots_overlap(&shelf, stock_basis_ms(&now), later.lots, marks_before + assumed);
+        int64_t overlap =
+            now.observed.overlap_units - between(least, now.observed.overlap_units, most);
+        FOR_EACH_LOT (change, outcome->effect.was_seen ? booking->by.lots : NO_LOTS) {
             lots_on(&shelf, change.lot)->balance = moved_balance(&shelf, booking, outcome, change);
         }
         overlap += lots_overlap(&shelf, stock_basis_ms(&now), later.lots, marks);
@@ -152,7 +162,11 @@ int64_t lots_foresee(struct model *model, const struct booking *booking, struct 
                      struct outcome *outcome)
 {
     if (!outcome->effect.was_seen) {
-        return 0;
+        const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
+        return (now.has_lots != 0 || booking->by.lots.len != 0) &&
+                       lots_assume_other_overlap(model, &now.observed, &balance->observed)
+                   ? change_of_added_units(model, booking, outcome, NO_LOTS, balance)
+                   : 0;
     }
     struct shelf shelf = lots_load(model, LEVEL_OF(booking), booking->by.lots);
     int64_t unassigned = shelf.stock.on_hand - shelf.stock.in_lots;

@@ -77,6 +77,14 @@ int64_t lots_overlap(const struct shelf *shelf, int64_t time_ms, struct bytes la
     return between(0, marks, within_limit(blocked));
 }
 
+bool lots_assume_other_overlap(const struct model *model, const struct stock_observed *before,
+                               const struct stock_observed *after)
+{
+    return model_version(model) >= 8 && (before->net_of & NET_OF_UNSELLABLE) != 0 &&
+           (before->marks[DAMAGED].assumed != after->marks[DAMAGED].assumed ||
+            before->marks[INSPECTION].assumed != after->marks[INSPECTION].assumed);
+}
+
 static int64_t blocked_units_then(struct model *model, struct shelf *shelf,
                                   struct sighting *sighting)
 {
@@ -459,6 +467,8 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
     }
     withdrawn->involved_lots = corrections;
     withdrawn->by.lots = lots_without_zeros(model, lots_negated(model, corrections));
+    changes_overlap |=
+        lots_assume_other_overlap(model, &withdrawn->oldest.before, &withdrawn->stock.observed);
     withdrawn->is_incomplete = may_have_omitted(model, LEVEL_OF(stock), seen, withdrawn) ||
                                changes_overlap ||
                                has_marks_of_unknown_lots(state_stock_now(stock), withdrawn) ||

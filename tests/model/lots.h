@@ -215,6 +215,9 @@ bool lots_measure(struct model *model, const struct ledger_command *command, str
                   struct sighting *sighting);
 /* Returns how many of the `marks` at time_ms have no known lot, and fit into blocked lots. */
 int64_t lots_overlap(const struct shelf *shelf, int64_t time_ms, struct bytes later, int64_t marks);
+/* Returns whether a change of the assumed marks can change the overlap of a net figure. */
+bool lots_assume_other_overlap(const struct model *model, const struct stock_observed *before,
+                               const struct stock_observed *after);
 /* Stores the lots of an observation by lot, and updates `stock`, which is about to be written. */
 void lots_observe(struct model *model, const struct ledger_command *command, struct level level,
                   const struct sighting *sighting, bool overrules, struct stock_record *stock);

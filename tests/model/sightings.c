@@ -57,6 +57,13 @@ static bool measure(struct model *model, const struct ledger_command *command,
                                   since.damaged - since.inspection - marks;
         marks -= command->has_damaged ? 0 : greater(now.observed.marks[DAMAGED].assumed, 0);
         marks -= command->has_inspection ? 0 : greater(now.observed.marks[INSPECTION].assumed, 0);
+        if (model_version(model) >= 8) {
+            int64_t damaged =
+                command->has_damaged ? command->damaged + since.damaged : balance.marks[DAMAGED];
+            int64_t inspection = command->has_inspection ? command->inspection + since.inspection
+                                                         : balance.marks[INSPECTION];
+            marks = greater(damaged, 0) + greater(inspection, 0) - since.damaged - since.inspection;
+        }
         sighting->reported_marks = marks;
     }
     sighting->difference = sighting->found + since.on_hand - now.on_hand;

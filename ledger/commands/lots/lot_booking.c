@@ -168,21 +168,35 @@ static int64_t change_of_overlap(struct ledger *ledger, const struct posting *po
     const struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
     const struct signed_stock unmoved = signed_stock_of(&posting->stock->record);
     struct unsellable_units without = {.unknown_marks = -later->marked};
+    struct unsellable_units reported = without; /* likewise, but without the assumed marks */
     struct unsellable_units with = without;
     struct lot_list changes;
-    lot_list_decode(&changes, posting->lots);
+    bool counts_assumed = ledger_has(ledger, FEATURE_ASSUMED_OVERLAP);
+    if (plan->effect.is_included) {
+        lot_list_decode(&changes, posting->lots);
+    } else { /* only the marks that it made the ledger assume precede the figure */
+        lot_list_clear(&changes);
+        with.unknown_marks -= STOCK_UNSELLABLE(&posting->change);
+    }
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
-        without.unknown_marks += signed_stock_reported_mark(&unmoved, i);
-        with.unknown_marks += signed_stock_reported_mark(moved, i);
+        reported.unknown_marks += signed_stock_reported_mark(&unmoved, i);
+        without.unknown_marks +=
+            counts_assumed ? unmoved.marks[i] : signed_stock_reported_mark(&unmoved, i);
+        with.unknown_marks +=
+            counts_assumed ? moved->marks[i] : signed_stock_reported_mark(moved, i);
     }
     for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
         const struct lot_units *change = lot_list_find(&changes, lot->balance.lot);
         const struct lot_balance after =
             change != NULL ? balance_after(ledger, posting, lot, change, plan) : lot->balance;
         unsellable_add_lot(&without, later, &lot->balance, is_left_out(lots, lot, plan));
+        unsellable_add_lot(&reported, later, &lot->balance, is_left_out(lots, lot, plan));
         unsellable_add_lot(&with, later, &after, is_left_out(lots, lot, plan));
     }
-    return unsellable_overlap(with) - unsellable_overlap(without);
+    /* The stored value lacks the marks that an undo or an earlier ledger version has assumed. */
+    return unsellable_overlap(with) - clamp(unmoved.observed.overlap_units,
+                                            unsellable_overlap(reported),
+                                            unsellable_overlap(without));
 }
 
 /* Returns the movement's effect on the units that the observation left out and the ledger added.
@@ -198,7 +212,8 @@ static int64_t revise_added_units(struct ledger *ledger, const struct posting *p
         ledger_load_later_movements(ledger, ledger_load_lots(ledger, posting->stock),
                                     stock_basis_ms(&posting->stock->record), (struct row_link){0},
                                     &later) != NULL;
-    int64_t change = change_of_left_out_units(ledger, posting, plan, &later);
+    int64_t change =
+        plan->effect.is_included ? change_of_left_out_units(ledger, posting, plan, &later) : 0;
     if ((observed->net_of & NET_OF_UNSELLABLE) == 0) {
         return change_omitted_units(observed, change);
     }
@@ -239,7 +254,10 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
     struct lot_units change;
     if (!plan->effect.is_included) {
-        return 0;
+        bool changes_overlap = (stock->observed.net_of & NET_OF_UNSELLABLE) != 0 &&
+                               observed_assumptions_differ(&stock->observed, &moved->observed) &&
+                               ledger_has(ledger, FEATURE_ASSUMED_OVERLAP);
+        return changes_overlap ? revise_added_units(ledger, posting, plan, moved) : 0;
     }
     /* plan->reassignable is the number of units that may enter or leave lots without using the
      * allowance. It starts as the larger of two numbers: the units that explain a difference found

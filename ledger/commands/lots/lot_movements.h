@@ -63,7 +63,7 @@ enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct 
 int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *posting,
                                 const struct movement_plan *plan);
 /* Plans the lot changes of a late movement. Returns 0 and plans nothing unless an observation
- * includes the movement.
+ * includes the movement, or the movement changes the assumed marks that were added to a net figure.
  *
  * The observation may have left out blocked lots. Units that move in those lots still change the
  * stock level's quantity, and the function returns that change.

@@ -51,7 +51,7 @@ static const char *load_later_movements(struct measuring *measuring)
 static int64_t blocked_units_to_add(struct measuring *measuring)
 {
     struct observation *observation = measuring->observation;
-    struct unsellable_units sum = {.unknown_marks = observation->reported_marks};
+    struct unsellable_units sum = {.unknown_marks = observation->overlapping_marks};
     for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
         if (observation->time_ms < lot->record.forgotten_until_ms) {
             const struct stock_key level = measuring->lots->level->key;

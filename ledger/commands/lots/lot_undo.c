@@ -124,8 +124,11 @@ void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
         withdrawal->verdict = LEDGER_TIME_OUT_OF_RANGE;
         return;
     }
+    bool assumes_overlap = (undo.restored->net_of & NET_OF_UNSELLABLE) != 0 &&
+                           observed_assumptions_differ(undo.restored, &withdrawal->observed) &&
+                           ledger_has(ledger, FEATURE_ASSUMED_OVERLAP);
     bool is_inexact =
-        moved_omitted_lot(&undo, lots) || undo.changes_overlap ||
+        moved_omitted_lot(&undo, lots) || undo.changes_overlap || assumes_overlap ||
         restores_marks(&level->record, withdrawal) ||
         level->record.observed.lossy_lot_observations != undo.restored->lossy_lot_observations;
     /* Load each corrected lot into `lots`, so that the next loop visits it. */

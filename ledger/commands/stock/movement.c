@@ -168,16 +168,6 @@ static int64_t including_observation_ms(const struct ledger *ledger,
                                                       : stock_basis_ms(stock);
 }
 
-static bool changes_assumed_marks(const struct stock_observed *before,
-                                  const struct stock_observed *after)
-{
-    bool changes = false;
-    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
-        changes = changes || before->marks[i].assumed != after->marks[i].assumed;
-    }
-    return changes;
-}
-
 /* Gives the stock level the plan's observed state, and returns the details of the movement's row.
  * observed_ms is the result of including_observation_ms. */
 static struct signed_details update_observed(const struct ledger *ledger,
@@ -185,9 +175,10 @@ static struct signed_details update_observed(const struct ledger *ledger,
                                              const struct movement_plan *plan, int64_t observed_ms)
 {
     bool is_included = observed_ms > NEVER_OBSERVED_MS;
-    bool names_basis = is_included || (changes_assumed_marks(&stock->observed, &plan->observed) &&
-                                       stock_basis_ms(stock) > NEVER_OBSERVED_MS &&
-                                       ledger_has(ledger, FEATURE_REPORT_TIMES));
+    bool names_basis =
+        is_included ||
+        (observed_assumptions_differ(&stock->observed, &plan->observed) &&
+         stock_basis_ms(stock) > NEVER_OBSERVED_MS && ledger_has(ledger, FEATURE_REPORT_TIMES));
     int64_t shortfall = stock->observed.shortfall;
     int64_t earlier_guesses = names_basis ? observed_net_terms(&stock->observed).guesses : 0;
     stock->observed = plan->observed;

@@ -58,8 +58,8 @@ struct observation {
     int64_t omitted_units;
     int64_t overlap_units;
     /* Only for a figure that is net of unsellable units: */
-    int64_t reported_marks; /* the marks at time_ms, without units that the ledger only inferred */
-    int64_t cleared_marks;  /* the expected marks minus those in the report */
+    int64_t overlapping_marks; /* the marks at time_ms that may be in blocked lots */
+    int64_t cleared_marks;     /* the expected marks minus those in the report */
 
     /* The results of ledger_plan_observation. */
     struct stock_quantities change;

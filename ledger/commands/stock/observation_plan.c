@@ -63,11 +63,15 @@ const char *ledger_measure_observation(struct ledger *ledger, struct stock_slot 
     if ((observation->net_of & NET_OF_UNSELLABLE) != 0) {
         const struct stated_marks stated = stated_marks_of(command);
         const struct signed_stock past = signed_stock_from(then, &level->record.observed, 0);
+        const struct signed_stock now = signed_stock_of(&level->record);
         for (int i = 0; i < STOCK_MARK_COUNT; i++) {
             int64_t units = stated.is_stated[i] ? stated.units[i] : past.marks[i];
+            int64_t reported = stated.is_stated[i] ? units : signed_stock_reported_mark(&past, i);
             left_out += units;
-            observation->reported_marks +=
-                stated.is_stated[i] ? units : signed_stock_reported_mark(&past, i);
+            /* If more marks have been removed since than were stated, the rest will be assumed. */
+            observation->overlapping_marks += ledger_has(ledger, FEATURE_ASSUMED_OVERLAP)
+                                                  ? larger(units, past.marks[i] - now.marks[i])
+                                                  : reported;
             observation->cleared_marks += past.marks[i] - units;
         }
     }

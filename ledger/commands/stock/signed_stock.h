@@ -115,6 +115,16 @@ static inline int64_t observed_hidden_marks(const struct stock_observed *observe
     return units;
 }
 
+static inline bool observed_assumptions_differ(const struct stock_observed *a,
+                                               const struct stock_observed *b)
+{
+    bool differ = false;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        differ = differ || a->marks[i].assumed != b->marks[i].assumed;
+    }
+    return differ;
+}
+
 /* Returns a mark without the units that the ledger added to keep it from becoming negative. */
 static inline int64_t signed_stock_reported_mark(const struct signed_stock *stock, int mark)
 {

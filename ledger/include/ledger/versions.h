@@ -192,6 +192,9 @@ enum ledger_feature {
     /* If a movement removed more marks from a lot than it had, a later backdated movement or undo
      * could take the difference from the lot's newer marks. */
     FEATURE_OWED_MARKS = 8,
+    /* The marks that the ledger assumed for a forced movement were added to a net figure in
+     * addition to the blocked lots, although they may be the same units. */
+    FEATURE_ASSUMED_OVERLAP = 8,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

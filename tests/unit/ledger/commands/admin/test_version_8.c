@@ -13,6 +13,16 @@
 #define MARK_AND_LATE_DELIVERY                                                                     \
     "mark A 1 as=damaged lot=X => OK ...\n"                                                        \
     "adjust A +2 lot=X occurred=-2h => OK ...\n"
+#define RECALLED                                                                                   \
+    "set A 8 lot=X:3 lot=Y:5 => OK ...\n"                                                          \
+    "block A X => OK ...\n"                                                                        \
+    "wait 2h\n"
+#define NET_FIGURE                                                                                 \
+    "set A 5 net-unsellable => OK 8/0 v1 blocked=3\n"                                              \
+    "wait 1h\n"
+/* The ledger must assume that the two units were damaged. */
+#define LIFT_FROM_X "mark A 2 from=damaged as=sellable lot=X force occurred=-1m => OK ...\n"
+#define LIFT_FROM_Y "mark A 2 from=damaged as=sellable lot=Y force occurred=-1m => OK ...\n"
 
 static const struct fixture_case cases[] = {
     {"Cancel keeps the shipped units, whatever closed the order",
@@ -300,6 +310,44 @@ static const struct fixture_case cases[] = {
     {"at version 7 they cancel new marks",
      "version 1\n"
      "raise 7 => OK\n" TWO_OWED MARK_AND_LATE_DELIVERY "lots A => X=3 Y=5\n"},
+    {"a net figure does not add a mark twice that follows assumed marks",
+     RECALLED LIFT_FROM_X "mark A 1 as=damaged lot=X => OK ...\n"
+                          "set A 5 net-unsellable => OK 8/0 v1 damaged=1 blocked=2\n"},
+    {"nor the assumed marks of its time",
+     RECALLED LIFT_FROM_X "set A 5 net-unsellable as-of=-1h => OK 8/0 v1 blocked=3\n"},
+    {"nor those that it denies",
+     RECALLED LIFT_FROM_X "set A 5 net-unsellable damaged=0 as-of=-1h => OK 8/0 v1 blocked=3\n"},
+    {"nor those that are assumed after it", RECALLED NET_FIGURE LIFT_FROM_X
+     "stock A => 8/0 v1 blocked=3\n"
+     "mark A 2 as=damaged lot=X force occurred=-2h => OK 8/0 v1 blocked=3 {X=0!2}\n"},
+    {"nor those that are discarded after it", RECALLED NET_FIGURE
+     "mark A 2 from=damaged discard lot=X force occurred=-1m => OK 6/0 v2 blocked=1 {X=-2!-2}\n"},
+    {"at version 7 it adds them twice",
+     "version 1\n"
+     "raise 7 => OK\n" RECALLED NET_FIGURE LIFT_FROM_X "stock A => 10/0 v2 blocked=3\n"},
+    {"after the raise, the missing report still corrects that",
+     "version 1\n"
+     "raise 7 => OK\n" RECALLED NET_FIGURE LIFT_FROM_X "raise 8 => OK\n"
+     "mark A 2 as=damaged force occurred=-2h => OK 8/0 ...\n"},
+    {"the missing report adds the marks of a lot that is not blocked",
+     RECALLED NET_FIGURE LIFT_FROM_Y
+     "stock A => 8/0 v1 blocked=3\n"
+     "mark A 2 as=damaged lot=Y force occurred=-2h => OK 10/0 v2 blocked=3 {Y=0!2}\n"},
+    {"without a blocked lot, assumed marks are added at once",
+     "set A 8 lot=X:3 lot=Y:5 => OK ...\n"
+     "wait 2h\n"
+     "set A 6 net-unsellable => OK 6/0 v2\n"
+     "wait 1h\n" LIFT_FROM_Y "stock A => 8/0 v3\n"},
+    {"an undo that adds assumed marks to a net figure names the stock level", RECALLED NET_FIGURE
+     "set A 9 import=wrong => OK ...\n"
+     "wait 1h\n" LIFT_FROM_X "undo wrong => OK restored=0 skipped=1 | A 9>10 COUNT_STALE\n"
+     "mark A 2 as=damaged force occurred=-3h => OK 8/0 ...\n"},
+    {"an overruled feed row no longer states its lots",
+     APPROVED_AROUND_COUNT("11") "lots A => X=17\n"},
+    {"nor a lot that has run out", APPROVED_AROUND_COUNT("17") "lots A => X=17\n"},
+    {"at version 7 it still does",
+     "version 1\n"
+     "raise 7 => OK\n" APPROVED_AROUND_COUNT("11") "lots A => X=6 unassigned=11\n"},
     {"a new lot may not differ from a recalled one only in separators",
      "set A 5 lot=AB-123:5 => OK ...\n"
      "block A AB-123 => OK ...\n"
