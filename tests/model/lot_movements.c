@@ -300,6 +300,13 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
     }
     lots_serve_earlier_sales(model, booking, outcome, &shelf, &corrections);
     doubt_marks(model, booking, outcome->time_ms, &shelf);
+    for (uint32_t i = 0; i < shelf.lots.count; i++) {
+        struct lot *lot = &shelf.lots.items[i];
+        if (lot->balance.stated_ms > outcome->observed.lots_ms) {
+            lot->balance.stated_ms = outcome->observed.lots_ms;
+            lots_store_balance(model, shelf.level, lot);
+        }
+    }
     if (were_marks_seen(&shelf, booking, outcome)) {
         outcome->observed.lossy_lot_observations +=
             lots_forget_marks(model, shelf.level, model->considered_lots, -outcome->effect.marked);

@@ -366,6 +366,14 @@ void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms
     }
 }
 
+void level_lots_withdraw_statements(struct level_lots *lots, int64_t lots_ms)
+{
+    for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        lot->balance.stated_ms = smaller(lot->balance.stated_ms, lots_ms);
+        lot->is_balance_changed = lot->is_balance_changed || belongs_in_table(lot);
+    }
+}
+
 void lot_balance_forget_marks(struct lot_balance *balance, int64_t units)
 {
     if (units > 0) {

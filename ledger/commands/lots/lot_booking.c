@@ -429,6 +429,9 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         ledger_note_lots(ledger, LOT_NOTE_NO_HISTORY);
     }
     flag_guessed_marks(ledger, posting, &plan->movement);
+    if (plan->observed.lots_ms < posting->stock->record.observed.lots_ms) {
+        level_lots_withdraw_statements(lots, plan->observed.lots_ms);
+    }
     if (were_marks_observed_later(&posting->stock->record, plan)) {
         level_lots_forget_marks(lots, -plan->effect.marked);
     }

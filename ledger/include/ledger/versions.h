@@ -195,6 +195,9 @@ enum ledger_feature {
     /* The marks that the ledger assumed for a forced movement were added to a net figure in
      * addition to the blocked lots, although they may be the same units. */
     FEATURE_ASSUMED_OVERLAP = 8,
+    /* After an approved movement had overruled a feed row by lot, the row still kept other
+     * backdated movements out of the lots. */
+    FEATURE_OVERRULED_LOTS = 8,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

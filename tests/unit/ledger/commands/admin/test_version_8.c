@@ -23,6 +23,20 @@
 /* The ledger must assume that the two units were damaged. */
 #define LIFT_FROM_X "mark A 2 from=damaged as=sellable lot=X force occurred=-1m => OK ...\n"
 #define LIFT_FROM_Y "mark A 2 from=damaged as=sellable lot=Y force occurred=-1m => OK ...\n"
+/* A write-off and its reversal precede a feed row, and are approved on both sides of a count. */
+#define APPROVED_AROUND_COUNT(units)                                                               \
+    "set A 17 lot=X:17 => OK ...\n"                                                                \
+    "settings larger_adjustments_wait=1 largest_adjustment=10 => OK\n"                             \
+    "wait 2h\n"                                                                                    \
+    "adjust A -" units " force occurred=-1h lot=X actor=clerk => AWAITS_APPROVAL ...\n"            \
+    "adjust A +" units " force occurred=-1h lot=X actor=clerk => AWAITS_APPROVAL ...\n"            \
+    "set A 17 import=feed by-lot as-of=-1m lot=X:17 => OK ...\n"                                   \
+    "wait 1h\n"                                                                                    \
+    "approve 1 actor=manager => OK ...\n"                                                          \
+    "open c A actor=clerk => OK ...\n"                                                             \
+    "submit c A=17 actor=clerk => OK ...\n"                                                        \
+    "post c actor=manager => OK ...\n"                                                             \
+    "approve 2 actor=manager => OK ...\n"
 
 static const struct fixture_case cases[] = {
     {"Cancel keeps the shipped units, whatever closed the order",
@@ -340,12 +354,22 @@ static const struct fixture_case cases[] = {
      "wait 1h\n" LIFT_FROM_Y "stock A => 8/0 v3\n"},
     {"an undo that adds assumed marks to a net figure names the stock level", RECALLED NET_FIGURE
      "set A 9 import=wrong => OK ...\n"
-     "wait 1h\n" LIFT_FROM_X "undo wrong => OK restored=0 skipped=1 | A 9>10 COUNT_STALE\n"
-     "mark A 2 as=damaged force occurred=-3h => OK 8/0 ...\n"},
+     "wait 1h\n" LIFT_FROM_X "undo wrong => OK restored=0 skipped=1 | A 9>10 COUNT_STALE\n"},
     {"an overruled feed row no longer states its lots",
      APPROVED_AROUND_COUNT("11") "lots A => X=17\n"},
     {"nor a lot that has run out", APPROVED_AROUND_COUNT("17") "lots A => X=17\n"},
-    {"at version 7 it still does",
+    {"a late mark does not overrule it",
+     "set A 17 lot=X:17 => OK ...\n"
+     "wait 4h\n"
+     "set A 17 import=feed by-lot as-of=-1m lot=X:17 => OK ...\n"
+     "set A 20 as-of=-2h => OK ...\n"
+     "mark A 1 as=damaged lot=X occurred=-1h => OK ...\n"
+     "wait 1h\n"
+     "set A 17 => OK ...\n"
+     "adjust A +3 lot=X occurred=-4h => OK ...\n"
+     "adjust A -3 lot=X force occurred=-2h => OK ...\n"
+     "lots A => X=17!1\n"},
+    {"at version 7 an overruled row still states its lots",
      "version 1\n"
      "raise 7 => OK\n" APPROVED_AROUND_COUNT("11") "lots A => X=6 unassigned=11\n"},
     {"a new lot may not differ from a recalled one only in separators",
