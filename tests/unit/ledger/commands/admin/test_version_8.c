@@ -354,7 +354,8 @@ static const struct fixture_case cases[] = {
      "wait 1h\n" LIFT_FROM_Y "stock A => 8/0 v3\n"},
     {"an undo that adds assumed marks to a net figure names the stock level", RECALLED NET_FIGURE
      "set A 9 import=wrong => OK ...\n"
-     "wait 1h\n" LIFT_FROM_X "undo wrong => OK restored=0 skipped=1 | A 9>10 COUNT_STALE\n"},
+     "wait 1h\n" LIFT_FROM_X "undo wrong => OK restored=0 skipped=1 | A 9>10 COUNT_STALE\n"
+     "mark A 2 as=damaged force occurred=-3h => OK 8/0 ...\n"},
     {"an overruled feed row no longer states its lots",
      APPROVED_AROUND_COUNT("11") "lots A => X=17\n"},
     {"nor a lot that has run out", APPROVED_AROUND_COUNT("17") "lots A => X=17\n"},
