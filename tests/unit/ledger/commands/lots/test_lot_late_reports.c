@@ -115,7 +115,20 @@ static const struct fixture_case cases[] = {
     {"assumed marks do not take units out of a blocked lot",
      RECALLED "set A 0 net-unsellable => OK ...\n"
               "wait 1m\n"
-              "ship t to=2 A=100 from=damaged lot=X force actor=bob => AWAITS_APPROVAL ...\n"},
+              "ship t to=2 A=100 from=damaged lot=X force actor=bob => OK ...\n"
+              "stock A => 0/0 v2\n"
+              "receive t as=sellable actor=bob => OK ...\n"
+              "stock A@2 => 200/0 v2 blocked=100\n"},
+    {"nor can they arrive as sellable under another lot's name",
+     RECALLED "set A 0 net-unsellable => OK ...\n"
+              "wait 1m\n"
+              "ship t to=2 A=100 from=damaged lot=Y force actor=bob => OK ...\n"
+              "receive t as=sellable actor=bob => AWAITS_APPROVAL ...\n"},
+    {"at version 7 their transfer would free the lot's units, and so waits",
+     "version 1\n"
+     "raise 7 => OK\n" RECALLED "set A 0 net-unsellable => OK ...\n"
+     "wait 1m\n"
+     "ship t to=2 A=100 from=damaged lot=X force actor=bob => AWAITS_APPROVAL ...\n"},
     {"a late transfer of a blocked lot is limited although unassigned is negative",
      RECALLED "set A 100 as-of=-1m => OK ...\n"
               "sell o A=100 force lot=Y => OK ...\n"
