@@ -270,7 +270,7 @@ class LateOrder:
         if result.verdict == ledger_pb2.ORDER_CONFLICT:  # this shop has shipped nothing
             ledger.ReturnOrder(ledger_pb2.ReturnOrderRequest(order_id=self.id, all=True, request_id=new_order()))
 
-    def check(self, reported, reported_as_sold, had_no_gateway):
+    def check(self, reported, reported_as_sold, reported_as_shipped, had_no_gateway):
         """Returns how the order has ended."""
         state = self.shop.state(self.id)
         rows = [row for row in history_of(self.shop, str(self.product)) if row.order_id == self.id]
@@ -279,7 +279,11 @@ class LateOrder:
         assert sales <= 1, story
         if self.is_cancelled or not self.paid:
             # A cancellation that follows the answer "paid" can be overtaken by the payment event.
-            assert state in ("EXPIRED", "RELEASED", "RETURNED") or self.id in reported_as_sold, story
+            # An order that was confirmed and then deducted has shipped, and no event returns it.
+            steps = list(itertools.chain(*self.phases))
+            may_have_shipped = "OrderPaid" in steps and ("OrderConfirmed" in steps or self.paid == "confirm")
+            stays_sold = self.id in reported_as_sold or (may_have_shipped and self.id in reported_as_shipped)
+            assert state in ("EXPIRED", "RELEASED", "RETURNED") or stays_sold, story
             assert not (sales and (self.was_cancelled_unasked or not self.paid)), story
             was_cancelled_first = not any(step.startswith("cancel") for step in self.phases[2])
             assert not (sales and had_no_gateway and was_cancelled_first), story
@@ -328,9 +332,11 @@ class Outages(harness.TestCase):
                 with outage("down", chance.choice(both)):
                     pass
             self.settle(shop, both)
-            reported = {line["order"] for gateway in both for line in gateway.log_events("paid order lost")}
-            sold = {line["order"] for gateway in both for line in gateway.log_events("cancelled order sold")}
-            ends.update(order.check(reported, sold, affected is both) for order in orders)
+            reported, sold, shipped = (
+                {line["order"] for gateway in both for line in gateway.log_events(event)}
+                for event in ("paid order lost", "cancelled order sold", "shipped order cancelled")
+            )
+            ends.update(order.check(reported, sold, shipped, affected is both) for order in orders)
         print(dict(ends))
         self.assertEqual(set(ends), {"sold", "reported", "cancelled", "unpaid"})
 
