@@ -284,10 +284,12 @@ class NewCluster(harness.TestCase):
 class LargeFiles(FeedCase):
     def test_a_count_of_totals_with_more_lots_than_a_command_may_load(self):
         skus = [f"S{i}" for i in range(330)]
-        self.load("sku,lot,on_hand\n" + "".join(f"{sku},L{i},1\n" for sku in skus for i in range(125)), "--by-lot")
+        rows = "".join(f"{sku},L{i},1\n" for sku in skus for i in range(125))
+        limit = ("--timeout", f"{harness.seconds(10):.0f}s")  # a sanitized node needs 10 s of processor time
+        self.load("sku,lot,on_hand\n" + rows, "--by-lot", *limit)
         self.holdfast("count", "open", "c")
         sheet = self.write("sku,counted\n" + "".join(f"{sku},125\n" for sku in skus))
-        (summary,) = self.json_lines("count", "submit", "c", "--counted-at", "now", "--file", sheet)
+        (summary,) = self.json_lines("count", "submit", "c", "--counted-at", "now", "--file", sheet, *limit)
         self.assertEqual(summary["submitted"], len(skus))
 
     def test_an_undo_counts_the_created_levels_that_remain(self):
