@@ -164,7 +164,7 @@ void decode_failure(const struct reply_shape *shape, void *object,
     }
     struct arena *arena = object_arena(object);
     void *message = arena_alloc(arena, type->descriptor->sizeof_message);
-    type->descriptor->message_init(message);
+    protobuf_c_message_init(type->descriptor, message);
     void *response = decode_message(arena, type->size, type->decode, message);
     const struct head head = {.verdict = failure->verdict,
                               .message = arena_copy_string(arena, failure->message),
