@@ -35,6 +35,7 @@ static const struct sparse_number balance_numbers[] = {
     {offsetof(struct lot_balance, unsettled_ms), 0, LIMIT_DUE_MS},
     {offsetof(struct lot_balance, has_guessed_marks), 0, 1},
     {offsetof(struct lot_balance, owed_marks), 0, LIMIT_QUANTITY},
+    {offsetof(struct lot_balance, overruled_ms), 0, LIMIT_DUE_MS},
 };
 
 static const struct sparse_number units_numbers[] = {

@@ -101,6 +101,7 @@ static bool compare_balance(const struct comparison *run, const struct stocked_l
             return SAME(quantity) && SAME(marked) && SAME(pinned) && SAME(deficit) &&
                    SAME_TIME(deficit_ms) && SAME_TIME(arrived_ms) && SAME(unsettled_marks) &&
                    SAME_TIME(unsettled_ms) && SAME(has_guessed_marks) && SAME(owed_marks) &&
+                   SAME_TIME(overruled_ms) &&
                    same(run, "stated_ms", lesser(expected->stated_ms, lots_ms),
                         lesser(times_from_stored(run->model, actual.stated_ms), lots_ms));
         }

@@ -294,19 +294,19 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
             lot->balance.deficit += excess;
             ignored += excess;
         }
+        if (shelf.version >= 8 && change.quantity != 0 && !outcome->effect.was_seen &&
+            outcome->time_ms <= lesser(before.stated_ms, model->time_ms - 1)) {
+            int64_t basis_ms = outcome->observed.basis_ms != 0 ? outcome->observed.basis_ms
+                                                               : stock_observed_ms(&shelf.stock);
+            lot->balance.stated_ms = lesser(before.stated_ms, basis_ms);
+            lot->balance.overruled_ms = model->time_ms;
+        }
         lots_store_balance(model, shelf.level, lot);
         outcome->observed.lossy_lot_observations += lot->has_lost_deficit;
         lots_append(model, &corrections, (struct lot_units){.lot = lot->id, .quantity = -ignored});
     }
     lots_serve_earlier_sales(model, booking, outcome, &shelf, &corrections);
     doubt_marks(model, booking, outcome->time_ms, &shelf);
-    for (uint32_t i = 0; i < shelf.lots.count; i++) {
-        struct lot *lot = &shelf.lots.items[i];
-        if (lot->balance.stated_ms > outcome->observed.lots_ms) {
-            lot->balance.stated_ms = outcome->observed.lots_ms;
-            lots_store_balance(model, shelf.level, lot);
-        }
-    }
     if (were_marks_seen(&shelf, booking, outcome)) {
         outcome->observed.lossy_lot_observations +=
             lots_forget_marks(model, shelf.level, model->considered_lots, -outcome->effect.marked);

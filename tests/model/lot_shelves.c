@@ -88,7 +88,8 @@ static void set_balance(const struct shelf *shelf, struct lot *lot,
     int64_t omitted_ms = was_recalled || lots_was_blocked_at(shelf, lot, observed->lots_booked_ms)
                              ? observed->lots_counted_ms
                              : observed->lots_ms;
-    if (balance->quantity == 0 && balance->pinned == 0 && balance->stated_ms < omitted_ms) {
+    if (balance->quantity == 0 && balance->pinned == 0 && balance->stated_ms < omitted_ms &&
+        balance->overruled_ms <= observed->lots_booked_ms) {
         balance->stated_ms = omitted_ms;
         lot->has_lost_deficit =
             balance->deficit != 0 && balance->deficit_ms <= observed->lots_booked_ms;

@@ -71,10 +71,6 @@ struct outcome movements_foresee(struct model *model, const struct booking *book
     int64_t unseen = lots_foresee(model, booking, &balance, &outcome);
     balance.quantity += unseen;
     outcome.effect.quantity += unseen;
-    if (model_version(model) >= 8 && !outcome.effect.was_seen && now.observed.basis_ms != 0 &&
-        balance.observed.basis_ms == 0) {
-        balance.observed.lots_ms = lesser(now.observed.lots_ms, balance.observed.time_ms);
-    }
     /* Version 4 could leave units on hand beside a shortfall. Only an arrival repays it. */
     int64_t repaid = lesser(greater(outcome.effect.quantity, 0), now.observed.shortfall);
     outcome.shown = balance_show(&balance, now.observed.shortfall - repaid, model->time_ms);

@@ -361,6 +361,7 @@ static void fix_lots(struct model *model, const struct leap *rewind)
         fix(rewind, &balance->stated_ms);
         fix(rewind, &balance->unsettled_ms);
         fix(rewind, &balance->arrived_ms);
+        fix(rewind, &balance->overruled_ms);
     }
     lots_refresh_later(model, (struct bytes){0});
 }

@@ -73,6 +73,7 @@ static struct level_lot *insert_lot(struct ledger *ledger, struct level_lots *lo
     balance.deficit_ms = time_from_stored(&ledger->times, balance.deficit_ms);
     balance.unsettled_ms = time_from_stored(&ledger->times, balance.unsettled_ms);
     balance.arrived_ms = time_from_stored(&ledger->times, balance.arrived_ms);
+    balance.overruled_ms = time_from_stored(&ledger->times, balance.overruled_ms);
     /* The stored stated_ms may come from an observation that has since been undone. Cap it at the
      * time of the stock level's newest remaining observation by lot. */
     balance.stated_ms = smaller(time_from_stored(&ledger->times, balance.stated_ms),
@@ -134,7 +135,8 @@ static void apply_omission(const struct level_lots *lots, struct level_lot *lot)
     lot->balance = *lot->stored_empty;
     lot->has_lost_deficit = false;
     int64_t stated_ms = stated_by_omission_ms(lots, lot);
-    if (stated_ms > lot->balance.stated_ms) {
+    bool is_overruled = lot->balance.overruled_ms > lots->level->record.observed.lots_booked_ms;
+    if (stated_ms > lot->balance.stated_ms && !is_overruled) {
         lot->balance.stated_ms = stated_ms;
         lot->has_lost_deficit =
             lot->balance.deficit != 0 &&
@@ -208,6 +210,7 @@ static void write_balance(const struct ledger *ledger, struct buffer *out,
                                ? time_to_stored(&ledger->times, balance.unsettled_ms)
                                : 0;
     balance.arrived_ms = time_to_stored(&ledger->times, balance.arrived_ms);
+    balance.overruled_ms = time_to_stored(&ledger->times, balance.overruled_ms);
     lot_balance_write(out, &balance);
 }
 
@@ -363,14 +366,6 @@ void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms
         balance->unsettled_marks =
             clamp(balance->unsettled_marks + excess, -LIMIT_QUANTITY, LIMIT_QUANTITY);
         balance->unsettled_ms = now_ms;
-    }
-}
-
-void level_lots_withdraw_statements(struct level_lots *lots, int64_t lots_ms)
-{
-    for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
-        lot->balance.stated_ms = smaller(lot->balance.stated_ms, lots_ms);
-        lot->is_balance_changed = lot->is_balance_changed || belongs_in_table(lot);
     }
 }
 

@@ -110,7 +110,4 @@ void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms
 void level_lots_forget_marks(struct level_lots *lots, int64_t units);
 void lot_balance_forget_marks(struct lot_balance *balance, int64_t units);
 
-/* Makes the lots forget that an observation after lots_ms has stated them. */
-void level_lots_withdraw_statements(struct level_lots *lots, int64_t lots_ms);
-
 #endif

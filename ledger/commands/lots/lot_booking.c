@@ -108,6 +108,21 @@ static struct lot_balance balance_after(struct ledger *ledger, const struct post
     return balance;
 }
 
+/* If a movement changes a lot although an observation has stated the lot since, that observation is
+ * overruled. The lot then counts as stated at the stock level's basis. */
+static void withdraw_statement(const struct ledger *ledger, const struct posting *posting,
+                               const struct movement_plan *plan, struct lot_balance *balance)
+{
+    if (!plan->effect.is_included && plan->movement.is_late &&
+        plan->movement.time_ms <= balance->stated_ms &&
+        ledger_has(ledger, FEATURE_OVERRULED_LOTS)) {
+        struct stock_record stock = posting->stock->record;
+        stock.observed = plan->observed;
+        balance->stated_ms = smaller(balance->stated_ms, stock_basis_ms(&stock));
+        balance->overruled_ms = ledger_now_ms(ledger);
+    }
+}
+
 /* Returns whether the observation that includes the movement has left out the lot's units. */
 static bool is_left_out(const struct level_lots *lots, const struct level_lot *lot,
                         const struct movement_plan *plan)
@@ -421,6 +436,9 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         }
         lot_list_item(&corrections, change.lot)->quantity -= unapplied;
         note_surprises(ledger, posting, lot, &after);
+        if (change.quantity != 0) {
+            withdraw_statement(ledger, posting, plan, &after);
+        }
         lot->balance = after;
         lot->is_balance_changed = true;
     }
@@ -429,9 +447,6 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         ledger_note_lots(ledger, LOT_NOTE_NO_HISTORY);
     }
     flag_guessed_marks(ledger, posting, &plan->movement);
-    if (plan->observed.lots_ms < posting->stock->record.observed.lots_ms) {
-        level_lots_withdraw_statements(lots, plan->observed.lots_ms);
-    }
     if (were_marks_observed_later(&posting->stock->record, plan)) {
         level_lots_forget_marks(lots, -plan->effect.marked);
     }

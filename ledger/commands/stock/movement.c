@@ -90,11 +90,6 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
         int64_t left_out = ledger_plan_lots(ledger, posting, &plan, &level);
         level.quantity += left_out;
         plan.effect.quantity += left_out;
-        bool overrules_feed =
-            !plan.effect.is_included && level.observed.basis_ms != stock->observed.basis_ms;
-        if (overrules_feed && ledger_has(ledger, FEATURE_OVERRULED_LOTS)) {
-            level.observed.lots_ms = smaller(level.observed.lots_ms, level.observed_ms);
-        }
     }
     /* Ledger version 4 could leave a stock level with both units on hand and a shortfall.
      * Subtracting that shortfall from on_hand now would make a departure remove more than its own

@@ -121,6 +121,8 @@ struct lot_balance {
      * marks only if they are backdated to unsettled_ms or earlier. Observations subtract it from
      * all marks of the lot. */
     int64_t owed_marks;
+    /* When a movement last overruled an observation of this lot, which moved stated_ms back. */
+    int64_t overruled_ms;
 };
 
 /* A LOT_TABLE record lists the balances in which `quantity` or `pinned` is nonzero. An EMPTY_LOT

@@ -19,7 +19,8 @@ static void every_member_is_decoded(void **state)
                                   .stated_ms = 6,
                                   .arrived_ms = 7,
                                   .has_guessed_marks = 1,
-                                  .owed_marks = 8};
+                                  .owed_marks = 8,
+                                  .overruled_ms = 9};
     struct lot_units units = {TEXT("L"), TEXT("A"), UINT32_MAX, -LIMIT_QUANTITY, -3, 4, 5, 6,
                               7,         1,         8};
     struct lot_record decoded_lot;

@@ -23,11 +23,19 @@
 /* The ledger must assume that the two units were damaged. */
 #define LIFT_FROM_X "mark A 2 from=damaged as=sellable lot=X force occurred=-1m => OK ...\n"
 #define LIFT_FROM_Y "mark A 2 from=damaged as=sellable lot=Y force occurred=-1m => OK ...\n"
+#define APPROVALS   "settings larger_adjustments_wait=1 largest_adjustment=10 => OK\n"
+/* A write-off and a receipt of lot Y precede a feed row. Only the write-off has been approved. */
+#define OVERRULED_Y(row)                                                                           \
+    "wait 4h\n"                                                                                    \
+    "adjust A -30 lot=Y force occurred=-1h actor=clerk => AWAITS_APPROVAL ...\n"                   \
+    "adjust A +30 lot=Y force occurred=-2h actor=clerk => AWAITS_APPROVAL ...\n"                   \
+    "set A " row " import=feed by-lot as-of=-1m => OK ...\n"                                       \
+    "wait 1h\n"                                                                                    \
+    "approve 1 actor=manager => OK ...\n"                                                          \
+    "wait 1h\n"
 /* A write-off and its reversal precede a feed row, and are approved on both sides of a count. */
 #define APPROVED_AROUND_COUNT(units)                                                               \
-    "set A 17 lot=X:17 => OK ...\n"                                                                \
-    "settings larger_adjustments_wait=1 largest_adjustment=10 => OK\n"                             \
-    "wait 2h\n"                                                                                    \
+    "set A 17 lot=X:17 => OK ...\n" APPROVALS "wait 2h\n"                                          \
     "adjust A -" units " force occurred=-1h lot=X actor=clerk => AWAITS_APPROVAL ...\n"            \
     "adjust A +" units " force occurred=-1h lot=X actor=clerk => AWAITS_APPROVAL ...\n"            \
     "set A 17 import=feed by-lot as-of=-1m lot=X:17 => OK ...\n"                                   \
@@ -359,6 +367,51 @@ static const struct fixture_case cases[] = {
     {"an overruled feed row no longer states its lots",
      APPROVED_AROUND_COUNT("11") "lots A => X=17\n"},
     {"nor a lot that has run out", APPROVED_AROUND_COUNT("17") "lots A => X=17\n"},
+    {"a later observation states that lot again by omitting it",
+     "set A 17 lot=X:17 => OK ...\n" APPROVALS "wait 2h\n"
+     "adjust A -17 force occurred=-1h lot=X actor=clerk => AWAITS_APPROVAL ...\n"
+     "set A 17 import=feed by-lot as-of=-1m lot=X:17 => OK ...\n"
+     "wait 1h\n"
+     "approve 1 actor=manager => OK ...\n"
+     "wait 1h\n"
+     "open c A actor=clerk => OK ...\n"
+     "submit c A=5 lot=Y:5 actor=clerk => OK ...\n"
+     "post c actor=manager => OK ...\n"
+     "adjust A +2 lot=X occurred=-30m => OK ...\n"
+     "lots A => Y=5\n"},
+    {"an overruled row still clears the deficit of another lot",
+     "set A 20 lot=Y:17 => OK ...\n" APPROVALS "wait 1h\n"
+     "sell o1 A=3 lot=X:3 force => OK ...\n" OVERRULED_Y(
+         "17 lot=Y:17") "adjust A +5 lot=X => OK ...\n"
+                        "approve 2 actor=manager => OK ...\n"
+                        "lots A => X=5 Y=17\n"},
+    {"and does not count a lot as left out because of an earlier recall",
+     "set A 17 lot=Y:17 => OK ...\n"
+     "lot A X => OK\n" APPROVALS "wait 2h\n"
+     "sell o1 A=2 => OK ...\n"
+     "wait 1h\n"
+     "set A 17 by-lot lot=Y:17 => OK ...\n"
+     "wait 1h\n"
+     "block A X => OK ...\n"
+     "wait 1h\n"
+     "unblock A X actor=clerk => AWAITS_APPROVAL ...\n"
+     "approve 1 actor=manager => OK ...\n"
+     "wait 4h\n"
+     "adjust A -11 lot=Y occurred=-2h actor=clerk => AWAITS_APPROVAL ...\n"
+     "adjust A +11 lot=Y occurred=-1h actor=clerk => AWAITS_APPROVAL ...\n"
+     "set A 17 import=feed by-lot as-of=-1m lot=Y:17 => OK ...\n"
+     "wait 1h\n"
+     "approve 2 actor=manager => OK ...\n"
+     "approve 3 actor=manager => OK ...\n"
+     "adjust A +2 lot=X occurred=-9h => OK 17/0 ...\n"
+     "lots A => Y=17\n"},
+    {"and still states a recalled lot",
+     "set A 22 lot=X:5 lot=Y:17 => OK ...\n"
+     "block A X => OK ...\n" APPROVALS OVERRULED_Y(
+         "22 lot=X:5 lot=Y:17") "approve 2 actor=manager => OK ...\n"
+                                "set A 22 => OK ...\n"
+                                "adjust A -3 lot=X force occurred=-5h => OK ...\n"
+                                "lots A => X=5 Y=17\n"},
     {"a late mark does not overrule it",
      "set A 17 lot=X:17 => OK ...\n"
      "wait 4h\n"
