@@ -295,6 +295,7 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
             ignored += excess;
         }
         if (shelf.version >= 8 && change.quantity != 0 && !outcome->effect.was_seen &&
+            shelf.stock.in_lots == shelf.stock.on_hand &&
             outcome->time_ms <= lesser(before.stated_ms, model->time_ms - 1)) {
             int64_t basis_ms = outcome->observed.basis_ms != 0 ? outcome->observed.basis_ms
                                                                : stock_observed_ms(&shelf.stock);

@@ -109,14 +109,15 @@ static struct lot_balance balance_after(struct ledger *ledger, const struct post
 }
 
 /* If a movement changes a lot although an observation has stated the lot since, that observation is
- * overruled. The lot then counts as stated at the stock level's basis. */
+ * overruled. The lot then counts as stated at the stock level's basis, unless the lots differ from
+ * the total: the basis may then include movements that the lot still lacks. */
 static void withdraw_statement(const struct ledger *ledger, const struct posting *posting,
                                const struct movement_plan *plan, struct lot_balance *balance)
 {
+    struct stock_record stock = posting->stock->record;
     if (!plan->effect.is_included && plan->movement.is_late &&
-        plan->movement.time_ms <= balance->stated_ms &&
+        plan->movement.time_ms <= balance->stated_ms && stock.in_lots == stock.on_hand &&
         ledger_has(ledger, FEATURE_OVERRULED_LOTS)) {
-        struct stock_record stock = posting->stock->record;
         stock.observed = plan->observed;
         balance->stated_ms = smaller(balance->stated_ms, stock_basis_ms(&stock));
         balance->overruled_ms = ledger_now_ms(ledger);

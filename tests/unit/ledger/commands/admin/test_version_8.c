@@ -412,6 +412,23 @@ static const struct fixture_case cases[] = {
                                 "set A 22 => OK ...\n"
                                 "adjust A -3 lot=X force occurred=-5h => OK ...\n"
                                 "lots A => X=5 Y=17\n"},
+    {"a row keeps stating a lot while the lots differ from the total",
+     "set A 24 lot=X:13 lot=Y:11 => OK ...\n"
+     "wait 2h\n"
+     "open c A actor=clerk => OK ...\n"
+     "submit c A=29 actor=clerk => OK ...\n"
+     "wait 4h\n"
+     "set A 24 import=feed by-lot as-of=-1m lot=X:13 lot=Y:11 => OK ...\n"
+     "wait 1h\n"
+     "post c actor=manager => OK ...\n"
+     "adjust A +5 lot=X force occurred=-6h => OK ...\n"
+     "adjust A +2 lot=X occurred=-4h => OK ...\n"
+     "adjust A -2 lot=X force occurred=-3h => OK ...\n"
+     "wait 1h\n"
+     "set A 24 => OK ...\n"
+     "wait 1h\n"
+     "adjust A -5 lot=X force occurred=-4h => OK ...\n"
+     "lots A => X=13 Y=11\n"},
     {"a late mark does not overrule it",
      "set A 17 lot=X:17 => OK ...\n"
      "wait 4h\n"
